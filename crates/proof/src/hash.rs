@@ -54,6 +54,8 @@ pub enum Purpose {
     Relay,
     /// The code by which somebody knocks at a room, and the secrets of those who hold and call it.
     JoinCode,
+    /// The name by which a backup knows its room.
+    Backup,
 }
 
 impl Purpose {
@@ -78,6 +80,7 @@ impl Purpose {
             Self::Ideal => b"seesaw:ideal",
             Self::Relay => b"seesaw:relay",
             Self::JoinCode => b"seesaw:knock",
+            Self::Backup => b"seesaw:saved",
         }
     }
 }

@@ -15,6 +15,7 @@
 // | `directory.rs` | the `RoomState`, and which members it forgets |
 // | `roster.rs` | replicating the `RoomState` over one link |
 // | `ephemeral.rs` | the ephemeral messages that wait for one link |
+// | `presence.rs` | the value that each member shows while it is connected |
 // | `people.rs` | which members are tabs of one person |
 // | `pace.rs` | how often one link may carry a frame |
 // | `frame.rs` | the wire format |
@@ -30,6 +31,7 @@ pub mod limits;
 mod logical_clock;
 mod pace;
 mod people;
+mod presence;
 mod roster;
 mod session;
 mod start;
@@ -67,6 +69,9 @@ pub use keeping::Kept;
 pub use keeping::{Keep, Store, StoreRequest, Upload};
 use logical_clock::{Audience, LogicalClock};
 use people::People;
+#[doc(hidden)]
+pub use presence::EncodedPresence;
+use presence::Presence;
 use roster::Roster;
 #[doc(hidden)]
 pub use session::Draft;
@@ -109,6 +114,7 @@ pub struct Shared<T, M = (), V = Plain<T>> {
     links: LiteMap<LinkId, LinkReplication<T>>,
     /// The messages that have arrived, with their senders: at most [`limits::INBOX`].
     inbox: VecDeque<(PlayerId, M)>,
+    presence: Presence,
 }
 
 /// The replication state of one link: what waits to be sent, and what has arrived in part.
@@ -248,6 +254,11 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             Frame::People(pairs) => self.people.receive(pairs, &self.directory, &room.view()),
             Frame::Ephemeral(messages) => self.receive_ephemeral(room, id, messages),
             Frame::PullRoster => link.roster.answer_pull(&self.directory, room, id),
+            Frame::Presence(updates) => self.presence.receive(id, &updates, room.outbox()),
+            Frame::AcknowledgePresence { bytes } => {
+                self.presence.receive_acknowledgement(id, bytes);
+                Ok(())
+            }
             Frame::Unknown => Ok(()),
         }
     }
@@ -366,6 +377,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             link.stream.flush(id, reading, &view, out);
             link.ephemeral.flush(id, &view, out);
         }
+        self.presence.flush(&view, out);
 
         self.keeping.advance(view.now, self.logical_clock.changed_at(), &self.value, out);
     }
@@ -419,8 +431,12 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
                     sent_people: People::default(),
                 };
                 self.links.insert(id, link);
+                self.presence.add_link(id);
             }
-            Change::Unlinked(id) => drop(self.links.remove(&id)),
+            Change::Unlinked(id) => {
+                self.links.remove(&id);
+                self.presence.remove_link(id);
+            }
             Change::Congestion { link, is_congested } => {
                 if let Some(link) = self.links.get_mut(&link) {
                     link.ephemeral.set_congested(is_congested);

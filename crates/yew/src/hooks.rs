@@ -15,6 +15,7 @@ mod messages;
 mod new_keys;
 mod page;
 mod person;
+mod presence;
 mod provider;
 mod saves;
 mod storage_failure;
@@ -32,6 +33,7 @@ pub use kept::{forget_room, kept_rooms};
 pub use key::RoomKey;
 pub use members::{Member, use_connection, use_kept, use_members, use_origin, use_people};
 pub use messages::use_messages;
+pub use presence::use_presence;
 pub use provider::{Room, RoomProps};
 use yew::prelude::*;
 

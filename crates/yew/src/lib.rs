@@ -38,6 +38,7 @@
 //! | [`use_origin`] | whether this page has created the room, or has found nobody in it |
 //! | [`use_people`], [`use_members`] | who is connected: each person, or each tab |
 //! | [`use_connection`] | whether this page is connected, or why not |
+//! | [`use_presence`] | a value of each connected member, such as a pointer |
 //! | [`use_messages`] | ephemeral messages, which are not stored and may be lost |
 //!
 //! The state is a struct with [`#[derive(Shared)]`](crdt::Shared), whose fields are [registers](crdt::Register),
@@ -53,8 +54,8 @@ pub mod shell;
 #[cfg(feature = "hooks")]
 pub use hooks::{
     FirstContent, Member, Room, RoomHandle, RoomKey, RoomProps, forget_room, kept_rooms,
-    use_connection, use_kept, use_members, use_messages, use_origin, use_people, use_room,
-    use_selector,
+    use_connection, use_kept, use_members, use_messages, use_origin, use_people, use_presence,
+    use_room, use_selector,
 };
 pub use seesaw_protocol::id::{ParseIdError, PlayerId, Replica};
 pub use seesaw_protocol::kept::Refusal;

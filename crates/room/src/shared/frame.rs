@@ -12,6 +12,8 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::logical_clock::Reading;
+use super::presence::Update;
+use super::{Error, limits};
 use crate::input::LinkId;
 use crate::outbox::Outbox;
 
@@ -41,6 +43,12 @@ pub(super) enum Frame<'a> {
     People(Vec<(PlayerId, PlayerId)>),
     /// Asks for all entries of the room's own state.
     PullRoster,
+    /// Changes of the members' presence values that the sender offers.
+    Presence(Vec<Update<'a>>),
+    /// The sender has got so many more bytes of presence values.
+    AcknowledgePresence {
+        bytes: usize,
+    },
     /// A kind of frame that a later version has added. It is never sent.
     #[serde(other)]
     Unknown,
@@ -89,6 +97,15 @@ pub(super) fn encode_checked<V: Serialize + DeserializeOwned>(value: &V) -> Opti
     decode::<V>(&bytes).is_ok().then_some(bytes)
 }
 
+/// Encodes an ephemeral message or a presence value.
+pub(super) fn encode_message<M: Serialize + DeserializeOwned>(value: &M) -> Result<Vec<u8>, Error> {
+    let bytes = encode_checked(value).ok_or(Error::Encoding)?;
+    if bytes.len() > limits::MESSAGE_BYTES {
+        return Err(Error::MessageTooLarge);
+    }
+    Ok(bytes)
+}
+
 #[cfg(test)]
 mod tests {
     use seesaw_protocol::time::RoomTime;
@@ -108,6 +125,11 @@ mod tests {
             (Frame::Part { bytes: &[7, 8] }, &[1, 2, 7, 8]),
             (Frame::Acknowledge, &[2]),
             (Frame::PullRoster, &[6]),
+            (
+                Frame::Presence([Update { member: ephemeral.sender, value: Some(&[9]) }].into()),
+                &[&[7, 1], &sender[..], &[1, 1, 9]].concat(),
+            ),
+            (Frame::AcknowledgePresence { bytes: 5 }, &[8, 5]),
             (Frame::LastPart { reading, bytes: &[7] }, &[4, 9, 5, 3, 1, 1, 7]),
             (
                 Frame::People([(ephemeral.sender, ephemeral.sender)].into()),

@@ -9,7 +9,7 @@ pub const STATE_BYTES: usize = 1 << 20;
 /// were each allowed can be too large together.
 pub const MERGED_BYTES: usize = 4 * STATE_BYTES;
 
-/// The size of one ephemeral message.
+/// The size of one ephemeral message, or of one presence value.
 pub const MESSAGE_BYTES: usize = 1 << 10;
 
 /// How many ephemeral messages of one sender wait for one link. A further one replaces the oldest.
@@ -25,11 +25,15 @@ pub(super) const PART_BYTES: usize = 16_000;
 /// overfill the buffers of the transport and the relay.
 pub(super) const WINDOW_BYTES: usize = 4 * PART_BYTES;
 
+/// The bytes of presence values that may be on their way over one link. Beyond that, a newer value replaces the one
+/// that waits. This is two rounds of pointers in a full room, and a quarter of a second at 256 kbit/s.
+pub(super) const PRESENCE_WINDOW_BYTES: usize = 8_000;
+
 /// The mean time between two frames with state on one link. With their acknowledgements, ephemeral messages and pings,
 /// they must stay below [`MESSAGES`](crate::limits::MESSAGES).
 pub(super) const STATE_INTERVAL: Duration = Duration::from_millis(10);
 
-/// The mean time between two frames with ephemeral messages on one link.
+/// The mean time between two frames with ephemeral messages on one link, and between two with presence values.
 pub(super) const MESSAGE_INTERVAL: Duration = Duration::from_millis(16);
 
 /// In a crowded room, both intervals are this long for each connected player. So a host sends at most 1,000 frames of

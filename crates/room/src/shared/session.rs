@@ -14,7 +14,7 @@ use super::frame::{self, Ephemeral};
 use super::keeping::{Kept, Store, StoreRequest, StoreUpdate};
 use super::logical_clock::Audience;
 use super::value::{Author, Direction, Edit, State, Value};
-use super::{EphemeralMessage, Origin, Shared, Source, limits};
+use super::{EncodedPresence, EphemeralMessage, Origin, Shared, Source, limits};
 use crate::session::Session;
 
 /// What a change may return: a delta, or the result of a method such as `increment_delta`.
@@ -55,6 +55,15 @@ impl<V: Value> Draft<V> {
     /// The edit has failed or is refused.
     pub fn edit(&mut self, edit: Edit<'_, V::State>) -> Result<Option<V::Delta>, Error> {
         self.value.edit(self.author, edit)
+    }
+
+    /// As [`edit`](Self::edit), for an edit that joins the undo step before it.
+    ///
+    /// # Errors
+    ///
+    /// The edit has failed or is refused.
+    pub fn amend(&mut self, edit: Edit<'_, V::State>) -> Result<Option<V::Delta>, Error> {
+        self.value.amend(self.author, edit)
     }
 }
 
@@ -121,10 +130,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     ///
     /// The message is too large or can't be encoded, or the session is over.
     pub fn send(&mut self, now: Instant, message: &M) -> Result<(), Error> {
-        let bytes = &frame::encode_checked(message).ok_or(Error::Encoding)?;
-        if bytes.len() > limits::MESSAGE_BYTES {
-            return Err(Error::MessageTooLarge);
-        }
+        let bytes = &frame::encode_message(message)?;
         let message = Ephemeral { sender: self.room().view().identity.me.player, bytes };
         self.act(now, |shared, room| shared.queue_ephemeral(room, &message, None))
             .ok_or(Error::Ended)
@@ -207,6 +213,27 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     /// Clears the history of edits to undo or redo.
     pub fn clear_history(&mut self) {
         self.shared_mut().value.clear_history();
+    }
+
+    /// Sets the value that this member shows to the others.
+    ///
+    /// # Errors
+    ///
+    /// The session is over.
+    pub fn set_presence(&mut self, now: Instant, value: EncodedPresence) -> Result<(), Error> {
+        self.act(now, |shared, _| shared.presence.set_own(value)).ok_or(Error::Ended)
+    }
+
+    /// The value that a connected member shows.
+    #[must_use]
+    pub fn presence_of(&self, member: PlayerId) -> Option<EncodedPresence> {
+        self.application().presence.of(member)
+    }
+
+    /// A number that rises whenever a result of [`presence_of`](Self::presence_of) changes.
+    #[must_use]
+    pub const fn presence_version(&self) -> u64 {
+        self.application().presence.version()
     }
 
     /// The person to whom a member belongs. All tabs of one browser have the same person.

@@ -2,6 +2,7 @@
 
 use alloc::collections::VecDeque;
 use alloc::format;
+use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -17,6 +18,7 @@ use super::error::{Error, ErrorQueue};
 use super::keeping::{Keep, Keeping};
 use super::logical_clock::{LogicalClock, Reading};
 use super::people::People;
+use super::presence::Presence;
 use super::value::{Author, State, Value};
 use super::{EphemeralMessage, Shared, Source, frame};
 use crate::config::{Config, Opening};
@@ -123,7 +125,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         now: Instant,
     ) -> Self {
         let room_id = config.invitation.room;
-        let mut shared = Shared::new(&config, setup, now);
+        let mut shared = Shared::<T, M, V>::new(&config, setup, now);
+        shared.value.set_room_hash(room_hash(&config, id, setup));
 
         let saved_for = config.saved.as_deref().and_then(Saved::room_and_player);
         let has_new_key = saved_for
@@ -193,6 +196,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             errors: ErrorQueue::default(),
             links: LiteMap::new(),
             inbox: VecDeque::new(),
+            presence: Presence::default(),
         }
     }
 
@@ -214,6 +218,14 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         let Some(state) = state else { return Ok(()) };
         self.merge_incoming(now, &state, saved.len(), Source::Tab)
     }
+}
+
+/// What a backup says of its room. Backups are stored, so the hash of a room must never change. It gives no access,
+/// and it needs the room's secrets, so the server can't tell which room a backup belongs to.
+fn room_hash(config: &Config, application: ApplicationId, setup: &Setup) -> [u8; 16] {
+    let invitation = config.invitation.to_string();
+    let secret = setup.link_secret.as_ref().map_or(&[][..], |secret| &secret.0);
+    truncated(hash(Purpose::Backup, &[&frame::encode(&application), invitation.as_bytes(), secret]))
 }
 
 /// The id under which this page writes: 32 bits of the player's id, the incarnation, and 16 random bits.

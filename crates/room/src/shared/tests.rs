@@ -1,10 +1,12 @@
 //! One real session among scripted peers. `simulation::shared` runs many real ones under faults.
 
+mod backups;
 mod keeping;
 mod links;
 mod logical_clock;
 mod people;
 mod pieces;
+mod presence;
 mod purges;
 mod quiet;
 mod released;

@@ -67,6 +67,13 @@ pub struct Author {
     pub(super) version: u32,
 }
 
+impl Author {
+    /// The part of the writer that identifies the member across reloads.
+    const fn member(self) -> u64 {
+        self.writer >> 32
+    }
+}
+
 /// Whether to undo or redo an edit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Direction {
@@ -178,6 +185,19 @@ pub trait Value: Default {
         edit: Edit<'_, Self::State>,
     ) -> Result<Option<Self::Delta>, Error>;
 
+    /// As [`edit`](Self::edit), for a change that joins the undo step before it.
+    ///
+    /// # Errors
+    ///
+    /// The edit has failed or is refused. The state stays as it is.
+    fn amend(
+        &mut self,
+        by: Author,
+        edit: Edit<'_, Self::State>,
+    ) -> Result<Option<Self::Delta>, Error> {
+        self.edit(by, edit)
+    }
+
     /// Undoes or redoes an edit of this page, and returns the delta if there was one.
     ///
     /// # Errors
@@ -195,12 +215,15 @@ pub trait Value: Default {
     /// Clears the history of edits to undo or redo.
     fn clear_history(&mut self) {}
 
+    /// Names the room, so that a restore can tell the room's own backups from others.
+    fn set_room_hash(&mut self, _: [u8; 16]) {}
+
     /// The state as bytes for [`restore`](Self::restore). Only a state that is edited in place has backups.
     fn backup(&self) -> Vec<u8> {
         Vec::new()
     }
 
-    /// Replaces the state with a backup, and returns the delta if anything has changed.
+    /// Replaces the state with a backup, and returns the delta, which may be empty.
     ///
     /// # Errors
     ///

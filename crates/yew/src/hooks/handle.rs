@@ -14,12 +14,19 @@ use super::key::RoomKey;
 use super::listeners::{Listeners, use_listener};
 use super::use_provided;
 
+/// The step of the history to which an edit belongs.
+#[derive(Clone, Copy)]
+pub(super) enum UndoStep {
+    New,
+    Last,
+}
+
 /// What a [`RoomHandle`] needs from a page. The trait erases the type of the page's ephemeral messages.
 pub(super) trait Access<T> {
     fn state(&self) -> Ref<'_, T>;
     /// The listeners that are notified when the state has changed, at most once a frame.
     fn state_listeners(&self) -> &Listeners<()>;
-    fn edit(&self, edit: Edit<'_, T>) -> Result<(), Error>;
+    fn edit(&self, step: UndoStep, edit: Edit<'_, T>) -> Result<(), Error>;
     fn revert(&self, direction: Direction) -> Result<bool, Error>;
     fn can_revert(&self, direction: Direction) -> bool;
     fn backup(&self) -> Vec<u8>;
@@ -51,7 +58,18 @@ impl<T: Shared + 'static> RoomHandle<T> {
     ///
     /// If `edit` starts another edit of the same room.
     pub fn edit<R>(&self, edit: impl FnOnce(&mut T) -> R) -> Result<R, Error> {
-        self.try_write(|state| Ok(edit(state)))
+        self.try_write(UndoStep::New, |state| Ok(edit(state)))
+    }
+
+    /// As [`edit`](Self::edit), but joins the [undo](Self::undo) step of the edit before it. Begin a drag or a typed
+    /// sentence with `edit`, even one that changes nothing, and continue it with `amend`. After an undo, a redo or a
+    /// restore, this begins a new step.
+    ///
+    /// # Errors
+    ///
+    /// As for [`edit`](Self::edit), which also says when this panics.
+    pub fn amend<R>(&self, edit: impl FnOnce(&mut T) -> R) -> Result<R, Error> {
+        self.try_write(UndoStep::Last, |state| Ok(edit(state)))
     }
 
     /// As [`edit`](Self::edit), for an edit that can fail. If it does, nothing has changed.
@@ -63,7 +81,7 @@ impl<T: Shared + 'static> RoomHandle<T> {
         &self,
         edit: impl FnOnce(&mut T) -> Result<R, E>,
     ) -> Result<R, E> {
-        self.try_write(edit)
+        self.try_write(UndoStep::New, edit)
     }
 
     /// A callback that makes an [edit](Self::edit) at each event. An error goes to the provider's
@@ -117,7 +135,8 @@ impl<T: Shared + 'static> RoomHandle<T> {
     }
 
     /// The whole state as bytes, for [`restore`](Self::restore). Unlike an export through serde, a backup has the ids
-    /// of the rows, and the data that this version of the page can't read. It is not encrypted.
+    /// of the rows, and the data that this version of the page can't read. It is not encrypted. It names its room
+    /// by a hash, which gives no access.
     ///
     /// # Panics
     ///
@@ -127,8 +146,8 @@ impl<T: Shared + 'static> RoomHandle<T> {
         self.0.backup()
     }
 
-    /// Replaces the state, for everybody, with a [backup](Self::backup) of this or another room. This is an edit, and
-    /// can be undone.
+    /// Replaces the state, for everybody, with a [backup](Self::backup) of this or another room. Like any edit, a
+    /// restore removes only what this page has seen. It is one step to undo, even if it changes nothing.
     ///
     /// # Errors
     ///
@@ -216,12 +235,13 @@ impl<T> RoomHandle<T> {
     /// Runs `write` as an edit, and returns its result. An error of `write` takes precedence over one of the room.
     fn try_write<R, E: From<Error>>(
         &self,
+        step: UndoStep,
         write: impl FnOnce(&mut T) -> Result<R, E>,
     ) -> Result<R, E> {
         // `Access::edit` takes an `FnMut` with a fixed result type, so `write` and its result pass through options.
         let mut write = Some(write);
         let mut write_result = None;
-        let room_result = self.0.edit(&mut |state| {
+        let room_result = self.0.edit(step, &mut |state| {
             write_result = write.take().map(|write| write(state));
             // Any error rolls the edit back. `Ended` is only a placeholder: the caller gets the error in
             // `write_result`.
@@ -255,7 +275,7 @@ impl<T: State + 'static> RoomHandle<T> {
         let mut copy = self.0.state().clone();
         let delta = change(&mut copy, self.me()).into_delta()?;
         // An edit of a plain lattice starts from an empty state, and what it leaves there is merged as the delta.
-        self.try_write(|empty| {
+        self.try_write(UndoStep::New, |empty| {
             *empty = delta;
             Ok(())
         })

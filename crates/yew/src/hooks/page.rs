@@ -23,11 +23,12 @@ use seesaw_room::{Application, Command, Connection, Ending, Event, Input};
 use yew::Callback;
 
 use super::first_content::FirstContent;
-use super::handle::Access;
+use super::handle::{Access, UndoStep};
 use super::kept::{self, StoreAdapter, StoreEvent};
 use super::key::RoomKey;
 use super::listeners::Listeners;
 use super::members::{Member, members_of};
+use super::presence::Watchers;
 use super::saves::{self, Slot};
 use super::tab::{self, RoomOptions, SessionInputs};
 use super::warnings::Warnings;
@@ -138,6 +139,7 @@ pub(super) struct Page<V: Value, M> {
     warnings: Warnings,
     state_listeners: Listeners<()>,
     message_listeners: Listeners<(PlayerId, M)>,
+    presence_watchers: Watchers,
     on_status: Callback<Connection>,
 }
 
@@ -216,6 +218,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             warnings,
             state_listeners: Listeners::default(),
             message_listeners: Listeners::default(),
+            presence_watchers: Watchers::default(),
             on_status: callbacks.on_status,
         }
     }
@@ -262,7 +265,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         if self.status().origin != Origin::Created {
             return;
         }
-        let edited = self.edit(&mut |state| {
+        let edited = self.edit(UndoStep::New, &mut |state| {
             content.fill(state);
             Ok(())
         });
@@ -416,6 +419,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     /// Whether the next frame has anything to tell the components.
     fn needs_frame(&self) -> bool {
         self.engine.borrow().session().version() != self.shown_version.get()
+            || !self.presence_watchers.have_seen(self.engine.borrow().session().presence_version())
             || self.warnings.has_queued()
             || self.shown_status.borrow().as_ref() != Some(&self.status())
     }
@@ -454,6 +458,8 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         if previous != version {
             self.state_listeners.notify(&());
         }
+        let presence_version = self.engine.borrow().session().presence_version();
+        self.presence_watchers.notify(presence_version);
         self.warnings.flush();
         self.publish_status();
     }

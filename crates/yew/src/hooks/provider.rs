@@ -15,6 +15,7 @@ use super::key::RoomKey;
 use super::members::Member;
 use super::messages::Mailbox;
 use super::page::{Callbacks, Page, PageGuard, Status};
+use super::presence::PresenceContext;
 use super::tab::{self, RoomOptions};
 use crate::shell::web;
 
@@ -29,11 +30,8 @@ pub struct RoomProps {
     /// as one of the room's tabs.
     #[prop_or(true)]
     pub keep: bool,
-    /// Has no effect, because every new key is strong.
-    #[doc(hidden)]
-    #[prop_or_default]
-    pub strong_key: bool,
     /// Whether an address without a key leads to the kept room that this browser has opened last, if there is one.
+    /// A link that has never led to any state does not count.
     #[prop_or_default]
     pub reopen: bool,
     /// The room to enter, for a page that has the key somewhere else than in its address. The provider then leaves the
@@ -51,7 +49,8 @@ pub struct RoomProps {
     /// The name with which a new member enters. The default is one such as "Visitor 472".
     #[prop_or_default]
     pub member_name: AttrValue,
-    /// Receives every error that no call can return. By default they go to the console.
+    /// Receives every error that no call can return. By default they go to the console. That a server keeps no rooms is
+    /// no error of the visitor's, and always goes to the console.
     #[prop_or_default]
     pub on_error: Option<Callback<Error>>,
     /// Receives an earlier [`Error::Storage`] or [`Error::NotKept`] of a kept room once its cause has gone, so that you
@@ -90,6 +89,7 @@ where
     html = provide::<Kept>(kept, html);
     html = provide::<Connection>(connection, html);
     html = provide::<Rc<[Member]>>(members, html);
+    html = provide(PresenceContext(page.clone()), html);
     html = provide(Mailbox::<M>(page.clone()), html);
     provide(RoomHandle::<T>(page), html)
 }

@@ -4,6 +4,7 @@
 mod edits;
 mod first_content;
 mod kept;
+mod presence;
 mod rendering;
 mod rooms;
 mod routers;

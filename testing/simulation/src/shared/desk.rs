@@ -4,6 +4,7 @@
 //! edit for ever, with the earlier edits of the same target that its page had. An edit shows unless such a later edit
 //! has overruled it.
 
+mod backups;
 mod guests;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,6 +15,7 @@ use seesaw_protocol::id::Replica;
 use seesaw_protocol::time::Instant;
 
 use super::ledger::{Modelled, Session};
+use backups::Backup;
 use guests::{Guest, MAX_GUESTS};
 
 /// How many values the set has, and how many keys the map has. With so few, edits often meet.
@@ -71,6 +73,8 @@ pub(crate) struct Edit {
     observed: BTreeMap<Replica, usize>,
     /// The last edit of each replica that its page had.
     after: Vec<usize>,
+    /// The backup that the user has made after the edit.
+    backup: Option<Backup>,
 }
 
 impl Desk {
@@ -274,11 +278,20 @@ impl Modelled for Desk {
             overruled: overruled.map(|it| it.0).collect(),
             observed: if target == Target::Tally { observed } else { BTreeMap::new() },
             after: last.into_values().collect(),
+            backup: rng.percent(10).then(|| Backup::of(session)),
         });
         if !session.value().rows.ids().eq(order) {
             return Err("shows its rows in another order than its user left them in".into());
         }
         if rng.percent(10) { session.value().compare(record) } else { Ok(()) }
+    }
+
+    fn restore(
+        record: &Vec<Edit>,
+        page: (&mut Session<Self>, Instant),
+        rng: &mut Rng,
+    ) -> Result<(), String> {
+        backups::restore(record, page, rng)
     }
 
     fn changes(&self, record: &Vec<Edit>, by: Option<Replica>) -> GSet<usize> {

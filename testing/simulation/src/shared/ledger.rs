@@ -32,6 +32,15 @@ pub(crate) trait Modelled:
         bytes: usize,
     ) -> Result<(), String>;
 
+    /// May restore a backup of the room, if this kind of state has backups. The page must have only whole changes.
+    fn restore(
+        _: &Self::Record,
+        _: (&mut Session<Self>, Instant),
+        _: &mut Rng,
+    ) -> Result<(), String> {
+        Ok(())
+    }
+
     /// All changes in this state, or only those that one replica has made.
     fn changes(&self, record: &Self::Record, by: Option<Replica>) -> Self::Changes;
 

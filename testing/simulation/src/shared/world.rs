@@ -14,7 +14,7 @@ use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::Transfer;
-use seesaw_room::shared::{Error, Setup, Shared, State, Value};
+use seesaw_room::shared::{EncodedPresence, Error, Setup, Shared, State, Value};
 use seesaw_room::{
     Application, Command, Config, Connection, Ending, Input, LinkId, RefusalReason, RoomState,
 };
@@ -163,9 +163,17 @@ impl<T: Modelled> World<T> {
             None => {}
         }
 
+        // A store that has lost pieces can give a page a part of a change.
+        let has_whole_changes = self.stores.is_none() || session.version() == 0;
         let done = page.act(env.now(), |session, now| {
+            if has_whole_changes && env.rng.percent(30) {
+                T::restore(&ledger.record, (session, now), &mut env.rng)?;
+            }
             if env.rng.percent(20) {
-                session.send(now, &me.player).map_err(|error| format!("refused its user: {error}"))
+                let shown = EncodedPresence::new(&env.rng.bits())
+                    .and_then(|value| session.set_presence(now, value));
+                let sent = session.send(now, &me.player);
+                shown.and(sent).map_err(|error| format!("refused its user: {error}"))
             } else {
                 env.tally.presses += 1;
                 ledger.authors.insert(me);
@@ -198,6 +206,12 @@ impl<T: Modelled> World<T> {
                 return fail("lacks a name");
             } else if session.value() != host.value() {
                 return fail("holds another state than the host");
+            }
+            for other in tabs.stayers() {
+                let own_value = other.session().and_then(|it| it.presence_of(other.player()));
+                if session.presence_of(other.player()) != own_value {
+                    return fail("shows another presence value than its member does");
+                }
             }
         }
         let Some((tab, session)) = tabs.stayers().find_map(|it| Some((it.id(), it.running()?)))

@@ -12,6 +12,7 @@ use core::fmt;
 
 use delta_crdt::document::{Document, Tree};
 use delta_crdt::{Lattice, Shared};
+use seesaw_protocol::kept::ROOM_BYTES;
 use seesaw_protocol::peer::DecodeError;
 
 use super::{Author, Direction, Edit, Value};
@@ -177,10 +178,19 @@ impl<T: Shared> Value for Edited<T> {
     }
 
     fn edit(&mut self, author: Author, edit: Edit<'_, T>) -> Result<Option<Tree>, Error> {
-        // The upper half of a writer identifies the member across reloads.
-        self.document.set_author(author.writer >> 32);
+        self.document.set_author(author.member());
         let ((), delta) = self.document.edit(author.writer, limits::STATE_BYTES, edit)?;
         Ok(self.finish_edit(author, delta))
+    }
+
+    fn amend(&mut self, author: Author, edit: Edit<'_, T>) -> Result<Option<Tree>, Error> {
+        self.document.set_author(author.member());
+        let ((), delta) = self.document.amend(author.writer, limits::STATE_BYTES, edit)?;
+        Ok(self.finish_edit(author, delta))
+    }
+
+    fn set_room_hash(&mut self, hash: [u8; 16]) {
+        self.document.set_id(hash);
     }
 
     fn backup(&self) -> Vec<u8> {
@@ -188,8 +198,10 @@ impl<T: Shared> Value for Edited<T> {
     }
 
     fn restore(&mut self, author: Author, backup: &[u8]) -> Result<Option<Tree>, Error> {
-        let delta = self.document.restore(author.writer, limits::STATE_BYTES, backup)?;
-        Ok(self.finish_edit(author, delta))
+        // Merges can make a state larger than an edit may, so this is the limit of the largest state that a page opens.
+        let delta = self.document.restore(author.writer, ROOM_BYTES, backup)?;
+        // Even an empty delta is a change for the page, which now has a step to undo.
+        Ok(Some(self.finish_edit(author, delta).unwrap_or_default()))
     }
 
     fn revert(&mut self, author: Author, direction: Direction) -> Result<Option<Tree>, Error> {

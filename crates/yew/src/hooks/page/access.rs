@@ -7,14 +7,15 @@ use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::name::Name;
 use seesaw_protocol::profile::{Colour, Profile};
 use seesaw_room::Ending;
-use seesaw_room::shared::{Direction, Edit, EphemeralMessage, Error, Value};
+use seesaw_room::shared::{Direction, Edit, EncodedPresence, EphemeralMessage, Error, Value};
 use yew::AttrValue;
 
 use super::Page;
-use crate::hooks::handle::Access;
+use crate::hooks::handle::{Access, UndoStep};
 use crate::hooks::key::RoomKey;
 use crate::hooks::listeners::Listeners;
 use crate::hooks::messages::MessageAccess;
+use crate::hooks::presence::{PresenceAccess, Watchers};
 use crate::shell::identity::Identity;
 use crate::shell::{clock, web};
 
@@ -60,12 +61,15 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Pag
         &self.state_listeners
     }
 
-    fn edit(&self, edit: Edit<'_, V::State>) -> Result<(), Error> {
+    fn edit(&self, step: UndoStep, edit: Edit<'_, V::State>) -> Result<(), Error> {
         assert!(!self.is_editing.get(), "an edit of a room can't start another edit of that room");
         // Move the state out of the session, so that the engine is not borrowed while the application's code runs.
         let mut draft = self.engine.borrow_mut().session_mut().lend();
         self.is_editing.set(true);
-        let delta = draft.edit(edit);
+        let delta = match step {
+            UndoStep::New => draft.edit(edit),
+            UndoStep::Last => draft.amend(edit),
+        };
         self.is_editing.set(false);
         self.act(|session| session.take_back(clock::now(), draft, delta))
     }
@@ -134,5 +138,24 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> MessageAccess<M> for Pag
 
     fn message_listeners(&self) -> &Listeners<(PlayerId, M)> {
         &self.message_listeners
+    }
+}
+
+impl<V: Value + 'static, M: EphemeralMessage + 'static> PresenceAccess for Page<V, M> {
+    fn presence_of(&self, member: PlayerId) -> Option<EncodedPresence> {
+        self.engine.borrow().session().presence_of(member)
+    }
+
+    fn set_presence(&self, value: Result<EncodedPresence, Error>) {
+        self.run_or_defer(move |page| {
+            let set = |value| page.act(|session| session.set_presence(clock::now(), value));
+            if let Err(error) = value.and_then(set) {
+                page.report(error);
+            }
+        });
+    }
+
+    fn presence_watchers(&self) -> &Watchers {
+        &self.presence_watchers
     }
 }

@@ -118,6 +118,20 @@ async fn an_edit_of_a_row_that_is_gone_fails_and_changes_nothing() {
 }
 
 #[wasm_bindgen_test]
+async fn an_amendment_joins_the_step_before_it() {
+    let (page, _) = enter().await;
+    let room = page.room();
+    page.add("tea");
+    let id = room.edit(|list| list.items.push("j".into())).unwrap();
+    room.amend(|list| list.items[id].set("jam".into())).unwrap();
+
+    assert_eq!(room.undo(), Ok(true));
+
+    assert_eq!(page.texts(), ["tea"]);
+    page.unmount().await;
+}
+
+#[wasm_bindgen_test]
 async fn a_callback_reads_the_state_after_the_room_has_ended() {
     let (page, _) = enter().await;
     let room = page.room();
