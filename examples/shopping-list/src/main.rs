@@ -1,18 +1,20 @@
 //! A shopping list that is shared by everybody who opens the page's address. It works offline, and
 //! is still there tomorrow.
 
-use std::cell::Cell;
+use std::collections::BTreeMap;
 
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use seesaw_yew::crdt::{List, Register, RowId, Shared};
-use seesaw_yew::{Connection, Error, Origin, Room, RoomKey, kept_rooms};
+use seesaw_yew::{Connection, Error, Origin, Room, RoomKey, forget_room, kept_rooms};
 use seesaw_yew::{use_connection, use_kept, use_origin, use_people, use_room, use_selector};
 use web_sys::js_sys::Reflect;
 use web_sys::wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement, ShareData, window};
 use yew::platform::spawn_local;
 use yew::prelude::*;
+
+const APPLICATION: &str = "shopping-list";
 
 #[derive(Shared)]
 struct Shopping {
@@ -53,27 +55,17 @@ fn NewItem() -> Html {
     }
 }
 
-/// Drops the second click of a double tap, which would hit the row that has moved under the finger.
-fn single_taps(on_tap: Callback<()>) -> Callback<MouseEvent> {
-    thread_local!(static LAST: Cell<(f64, i32)> = const { Cell::new((f64::MIN, 0)) });
-    Callback::from(move |event: MouseEvent| {
-        let (last_ms, last_y) = LAST.replace((event.time_stamp(), event.client_y()));
-        let is_repeat =
-            event.time_stamp() - last_ms < 400.0 && event.client_y().abs_diff(last_y) < 20;
-        let is_key = event.detail() == 0;
-        if is_key || !is_repeat {
-            on_tap.emit(());
-        }
-    })
-}
-
 #[derive(PartialEq, Properties)]
 struct RowProps {
     id: RowId,
+    /// Receives the row's height when a finger or a mouse removes the row.
+    on_gap: Callback<i32>,
 }
 
 #[component]
-fn Row(&RowProps { id }: &RowProps) -> Html {
+fn Row(props: &RowProps) -> Html {
+    let id = props.id;
+    let element = use_node_ref();
     let room = use_room::<Shopping>();
     let text = use_selector(move |list: &Shopping| list.items[id].text.get().clone());
     let is_done = use_selector(move |list: &Shopping| *list.items[id].is_done.get());
@@ -81,17 +73,25 @@ fn Row(&RowProps { id }: &RowProps) -> Html {
         let is_checked = event.target_unchecked_into::<HtmlInputElement>().checked();
         list.items[id].is_done.set(is_checked);
     });
-    let up = room.edit_callback(move |list, ()| {
+    let up = room.edit_callback(move |list, _| {
         if let Some(index @ 1..) = list.items.index_of(id) {
             list.items.move_to(id, index - 1);
         }
     });
     let remove = room.edit_callback(move |list, ()| list.items.remove(id));
+    let row = element.clone();
+    let on_gap = props.on_gap.clone();
+    let remove = remove.reform(move |event: MouseEvent| {
+        let is_pointer = event.detail() > 0;
+        if is_pointer && let Some(row) = row.cast::<HtmlElement>() {
+            on_gap.emit(row.offset_height());
+        }
+    });
     html! {
-        <li>
-            <label><input type="checkbox" checked={is_done} onchange={tick} /><span>{ text }</span></label>
-            <button aria-label="Up" onclick={single_taps(up)}>{ "↑" }</button>
-            <button aria-label="Remove" onclick={single_taps(remove)}>{ "×" }</button>
+        <li ref={element}>
+            <label><input type="checkbox" checked={is_done} onchange={tick} /><span>{ &text }</span></label>
+            <button class="up" aria-label={format!("Move {text} up")} onclick={up}>{ "↑" }</button>
+            <button aria-label={format!("Remove {text}")} onclick={remove}>{ "×" }</button>
         </li>
     }
 }
@@ -114,21 +114,57 @@ fn use_steady_focus() {
     });
 }
 
+/// The place of a removed row. It stays open, so that the next row does not slide under the finger.
+#[derive(Clone, Copy, PartialEq)]
+struct Gap {
+    id: RowId,
+    height: i32,
+}
+
 #[component]
 fn Items() -> Html {
     use_steady_focus();
+    let gaps = use_state_eq(BTreeMap::<usize, Gap>::new);
     let ids = use_selector(|list: &Shopping| Vec::from_iter(list.items.ids()));
     let hint = match use_origin() {
         Origin::Searching => "Looking for the list…",
         Origin::Missing => "This list is not stored here, and nobody who has it is online.",
         _ => "Nothing to buy. Send this page's address to a friend, and fill the list together.",
     };
-    html! {
-        if ids.is_empty() {
-            <p class="hint">{ hint }</p>
-        } else {
-            <ul>for id in ids { <Row key={id.to_string()} {id} /> }</ul>
+    // A row that an undo has brought back fills its gap.
+    let open_gaps = Vec::from_iter(gaps.iter().filter(|(_, gap)| !ids.contains(&gap.id)));
+    let mut places = Vec::from_iter(ids.iter().map(|&id| (id, None)));
+    for (&index, gap) in open_gaps {
+        places.insert(index.min(places.len()), (gap.id, Some(gap.height)));
+    }
+
+    let show = |(index, &(id, gap)): (usize, &(RowId, Option<i32>))| {
+        let key = id.to_string();
+        if let Some(height) = gap {
+            return html! { <li {key} class="gap" style={format!("height: {height}px")}>{ "Removed" }</li> };
         }
+        let gaps = gaps.clone();
+        let on_gap = Callback::from(move |height| {
+            let mut all = (*gaps).clone();
+            all.retain(|_, gap| gap.id != id);
+            all.insert(index, Gap { id, height });
+            gaps.set(all);
+        });
+        html! { <Row {key} {id} {on_gap} /> }
+    };
+    // The gaps close when the user types, because no finger is on the list then.
+    let set_gaps = gaps.setter();
+    let close_gaps = move |event: InputEvent| {
+        if event.target_unchecked_into::<HtmlElement>().id() == "new" {
+            set_gaps.set(BTreeMap::new());
+        }
+    };
+    html! {
+        <main oninput={close_gaps}>
+            <NewItem />
+            if !places.is_empty() { <ul>{ for places.iter().enumerate().map(show) }</ul> }
+            if ids.is_empty() { <p class="hint">{ hint }</p> }
+        </main>
     }
 }
 
@@ -191,6 +227,17 @@ fn Actions() -> Html {
     }
 }
 
+/// Deletes a list from this browser if the user confirms that, and opens another list.
+async fn forget(key: RoomKey) -> Result<(), Error> {
+    let question = "Remove this list from this device? Others keep their copies.";
+    if gloo::utils::window().confirm_with_message(question) == Ok(true) {
+        forget_room(APPLICATION, key).await?;
+        let others = kept_rooms(APPLICATION).await?;
+        open(others.first().copied().unwrap_or_else(RoomKey::strong));
+    }
+    Ok(())
+}
+
 /// The kept lists, and a field for a link, because an installed page has no address bar.
 #[component]
 fn Lists() -> Html {
@@ -200,7 +247,7 @@ fn Lists() -> Html {
     use_effect_with((room.clone(), keys.setter()), |(room, keys)| {
         let room = room.clone();
         let keys = keys.clone();
-        let kept = kept_rooms("shopping-list");
+        let kept = kept_rooms(APPLICATION);
         spawn_local(async move {
             match kept.await {
                 Ok(kept) => keys.set(kept),
@@ -226,6 +273,14 @@ fn Lists() -> Html {
             None => set_wrong.set(true),
         }
     });
+    let remove = use_callback(room.clone(), |_, room| {
+        let room = room.clone();
+        spawn_local(async move {
+            if let Err(error) = forget(room.key()).await {
+                room.report(error);
+            }
+        });
+    });
     html! {
         <nav aria-label="Your lists">
             for key in keys.iter() {
@@ -239,6 +294,7 @@ fn Lists() -> Html {
                 <button>{ "Open" }</button>
             </form>
             if *is_wrong { <p role="alert">{ "This is not the whole link of a list." }</p> }
+            <button onclick={remove}>{ "Remove this list" }</button>
         </nav>
     }
 }
@@ -313,7 +369,7 @@ fn App() -> Html {
     let on_error = show.reform(|it| (it, true));
     let hide = show.reform(|it| (it, false));
     html! {
-        <Room<Shopping> application="shopping-list" reopen=true {on_error} on_recovery={&hide}>
+        <Room<Shopping> application={APPLICATION} reopen=true {on_error} on_recovery={&hide}>
             <header><h1>{ "Shopping list" }</h1><Status /></header>
             if let Some(error) = latest {
                 <p role="alert">
@@ -321,7 +377,7 @@ fn App() -> Html {
                     <button aria-label="Close" onclick={hide.reform(move |_| error)}>{ "×" }</button>
                 </p>
             }
-            <main><NewItem /><Items /></main>
+            <Items />
             <Actions />
             <Lists />
         </Room<Shopping>>

@@ -64,10 +64,12 @@ impl ShoppingList {
         self.browser().find(Role::Checkbox, item).await.map(drop)
     }
 
-    /// Clicks a button in the row of an item.
+    /// Clicks the button "Up" or "Remove" in the row of an item.
     pub async fn press(&self, item: &str, button: &str) -> Result<()> {
         let checkbox = self.browser().find(Role::Checkbox, item).await?;
-        let path = format!("ancestor::li/button[@aria-label='{button}']");
+        // The released page has other names for its buttons, and the same symbols.
+        let symbol = if button == "Up" { '↑' } else { '×' };
+        let path = format!("ancestor::li/button[.='{symbol}']");
         Ok(checkbox.web_element().find(By::XPath(path)).await?.click().await?)
     }
 

@@ -1,14 +1,19 @@
 //! The buttons of a row, under a finger and with a keyboard.
 
-use anyhow::Result;
+use std::collections::BTreeMap;
+
+use anyhow::{Result, ensure};
 use e2e::{Role, Testbed, run_test, shopping_list::ShoppingList, wait::until_page};
 use thirtyfour::Key;
 
 use super::{serve, start};
 
-/// The button of the row `arguments[0]`, counted from 1, whose name is `arguments[1]`.
-const BUTTON: &str =
-    "document.querySelector(`li:nth-child(${arguments[0]}) [aria-label=${arguments[1]}]`)";
+/// The name and the place of each button in the rows and below them.
+const PLACES: &str =
+    "return [...document.querySelectorAll('li button, footer button')].map(button => {
+    const { x, y } = button.getBoundingClientRect();
+    return [button.ariaLabel ?? button.textContent, [Math.round(x), Math.round(y)]];
+})";
 
 async fn list_of_three(testbed: &Testbed) -> Result<ShoppingList> {
     let server = serve(testbed).await?;
@@ -20,22 +25,18 @@ async fn list_of_three(testbed: &Testbed) -> Result<ShoppingList> {
     Ok(ana)
 }
 
-/// Clicks the middle of a row's button at each of these times, in milliseconds, whichever row is there by then.
-async fn tap(list: &ShoppingList, (row, name): (u8, &str), times: &[u32]) -> Result<()> {
-    let script = format!(
-        "return (async () => {{
-            const {{ x, y, width, height }} = {BUTTON}.getBoundingClientRect();
-            const [clientX, clientY] = [x + width / 2, y + height / 2];
-            for (const value of arguments[2]) {{
-                const click = new MouseEvent('click', {{ bubbles: true, detail: 1, clientX, clientY }});
-                Object.defineProperty(click, 'timeStamp', {{ value }});
-                document.elementFromPoint(clientX, clientY).dispatchEvent(click);
-                await new Promise(requestAnimationFrame);
-                await new Promise(requestAnimationFrame);
-            }}
-        }})()"
-    );
-    list.browser().script(&script, vec![row.into(), name.into(), times.into()]).await
+async fn places(list: &ShoppingList) -> Result<BTreeMap<String, [i32; 2]>> {
+    let places: Vec<_> = list.browser().script(PLACES, Vec::new()).await?;
+    Ok(places.into_iter().collect())
+}
+
+/// Checks that no button has moved by more than a gap's rounding.
+async fn check_unmoved(list: &ShoppingList, before: &BTreeMap<String, [i32; 2]>) -> Result<()> {
+    for (name, [x, y]) in places(list).await? {
+        let [old_x, old_y] = before[&name];
+        ensure!(x == old_x && y.abs_diff(old_y) <= 1, "“{name}” has moved from {old_y} to {y}");
+    }
+    Ok(())
 }
 
 async fn press_enter(list: &ShoppingList) -> Result<()> {
@@ -47,17 +48,27 @@ async fn press_tab(list: &ShoppingList, times: usize) -> Result<()> {
 }
 
 #[test]
-fn a_double_tap_changes_one_row_and_two_slower_taps_change_two() -> Result<()> {
+fn no_button_moves_when_a_row_is_removed_or_returns() -> Result<()> {
     run_test(async |testbed| {
         let ana = list_of_three(testbed).await?;
-        ana.add("rice").await?;
+        let before = places(&ana).await?;
 
-        tap(&ana, (2, "Up"), &[1_000, 1_200]).await?;
-        ana.wait_for_items(&["jam", "tea", "oil", "rice"]).await?;
-        tap(&ana, (1, "Remove"), &[2_000, 2_200]).await?;
-        ana.wait_for_items(&["tea", "oil", "rice"]).await?;
-        tap(&ana, (1, "Remove"), &[3_000, 3_500]).await?;
-        ana.wait_for_items(&["rice"]).await
+        for (button, items) in [
+            ("Remove jam", &["tea", "oil"][..]),
+            ("Remove tea", &["oil"]),
+            ("Undo", &["tea", "oil"]),
+            ("Redo", &["oil"]),
+        ] {
+            ana.browser().click(Role::Button, button).await?;
+            ana.wait_for_items(items).await?;
+            check_unmoved(&ana, &before).await?;
+        }
+        ana.inspect("shopping-list-gaps").await?;
+
+        ana.add("rice").await?;
+        until_page(&ana, "document.querySelectorAll('li').length === 2").await?;
+        ensure!(places(&ana).await?["Undo"] == before["Undo"], "Undo moves with the list");
+        Ok(())
     })
 }
 
@@ -71,7 +82,7 @@ fn the_keyboards_focus_follows_a_moved_row_and_outlives_a_removed_one() -> Resul
         for items in [["tea", "oil", "jam"], ["oil", "tea", "jam"]] {
             press_enter(&ana).await?;
             ana.wait_for_items(&items).await?;
-            until_page(&ana, "document.activeElement.matches('[aria-label=Up]')").await?;
+            ana.browser().wait_for_focus(Role::Button, "Move oil up").await?;
         }
 
         // Remove the middle row, the last row, and the only row.

@@ -215,3 +215,31 @@ fn a_page_with_an_empty_storage_opens_a_pasted_link() -> Result<()> {
         ben.inspect("shopping-list-pasted").await
     })
 }
+
+#[test]
+fn a_dead_link_does_not_become_the_start_page_and_can_be_removed() -> Result<()> {
+    run_test(async |testbed| {
+        let server = serve(testbed).await?;
+        let ana = start(testbed, "Ana").await?;
+        let own = ana.open(server.address()).await?;
+        ana.add("tea").await?;
+        ana.wait_for_status(ON_SERVER).await?;
+        let dead = format!("{}#0123456789abc0defghjkmnpqr", server.address());
+        let open = async |address: &str| {
+            ana.browser().open("about:blank").await?;
+            ana.open(address).await
+        };
+
+        open(&dead).await?;
+        ana.wait_for_text("nobody who has it is online").await?;
+        ensure!(open(server.address()).await? == own, "the dead link is the start page");
+
+        open(&dead).await?;
+        until_page(&ana, "document.querySelectorAll('nav a').length === 2").await?;
+        ana.browser().script::<()>("window.confirm = () => true", Vec::new()).await?;
+        ana.browser().click(Role::Button, "Remove this list").await?;
+        ana.wait_for_items(&["tea"]).await?;
+        until_page(&ana, "document.querySelectorAll('nav a').length === 1").await?;
+        check_no_error(&ana).await
+    })
+}
