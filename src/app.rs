@@ -267,12 +267,6 @@ impl App {
     fn enter_after_knock(&mut self, ctx: &Context<Self>, invitation: Invitation) {
         let game = invitation.room;
         address::replace(invitation, address::is_display());
-        // A removal can't be undone, so a person whom the host lets in again needs a new player.
-        if identity::was_removed(game) && !address::is_display() {
-            identity::forget(game);
-            enter_game(game, &Identity::fresh(Opening::Join, person::suggestion()));
-        }
-
         self.arrive(ctx, true);
         // A host who types the code of their own lobby wants a second player.
         if newcomer::host_of_lobby(game).is_none() {

@@ -152,6 +152,11 @@ impl Driver {
         self.engine.borrow().session().has_said_goodbye(name)
     }
 
+    /// The person for whom a display waits while it hosts; `None` once all have left.
+    pub(crate) fn expected_person(&self) -> Option<Name> {
+        self.engine.borrow().session().expected_person().cloned()
+    }
+
     /// The canvas, which gets each snapshot before the page does.
     pub(crate) fn canvas(&self) -> Canvas {
         self.screen.canvas().clone()

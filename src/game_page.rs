@@ -58,7 +58,7 @@ use crate::storage::{identity, solo_result};
 use crate::text;
 use crate::view_model::{self, Effect, GameView, Page};
 
-pub(crate) use knock::{KnockPage, KnockPageProps};
+pub(crate) use knock::{KnockPage, KnockPageProps, KnockTarget};
 pub(crate) use way_back::{WayBack, WayBackProps};
 
 /// How long the DOM may lag behind the counts on the canvas, in milliseconds. Together with the longest throttle delay
@@ -272,6 +272,11 @@ impl GamePage {
             must_draw |= self.carry_out(ctx, layer, effect, Some(new_view));
         }
 
+        if layer == Layer::Game
+            && let Some(join_flow) = self.layers.get_mut(layer)
+        {
+            join_flow.replace_removed_player();
+        }
         if let Some(score) = self.layers.score_to_return_with() {
             let words = ctx.props().language.words();
             self.layers.end_practice();

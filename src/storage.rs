@@ -2,6 +2,7 @@
 //! reload. The device stores the person's name, colour and preferences, the scores of each name, the last game and
 //! its settings. `other_tabs` makes sure that only one tab at a time plays as a given player.
 
+pub(crate) mod admission;
 pub(crate) mod best_round;
 pub(crate) mod identity;
 pub(crate) mod last_game;

@@ -15,7 +15,7 @@ use super::update_notice::UpdateNoticeProps;
 use super::{App, EnteredCode, Msg};
 use crate::browser::{self, address};
 use crate::components::{Device, NameForm, PreferencesProps, StartForm, TvChoiceProps, menu};
-use crate::game_page::{GamePageProps, KnockPageProps, Mode, WayBackProps};
+use crate::game_page::{GamePageProps, KnockPageProps, KnockTarget, Mode, WayBackProps};
 use crate::pages::{Connecting, FailurePage, Join};
 use crate::storage::scores::Scores;
 use crate::storage::{person, preferences};
@@ -94,7 +94,13 @@ impl App {
                 let on_other_code = link.callback(move |()| Msg::CorrectCode(entered));
                 knock(
                     self.key.as_str().into(),
-                    KnockPageProps { code, profile, on_admitted, on_other_code, on_leave },
+                    KnockPageProps {
+                        target: KnockTarget::Code(code),
+                        profile,
+                        on_admitted,
+                        on_other_code,
+                        on_leave,
+                    },
                 )
             }
             (Content::Game(mode), SecondPart::Loaded(GameCode { draw, .. })) => {

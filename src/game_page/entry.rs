@@ -7,6 +7,7 @@ use gloo::timers::callback::Timeout;
 use practice::{Ghost, Practice};
 use seesaw_proof::ideal;
 use seesaw_protocol::id::RoomId;
+use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::profile::{Colour, Participation, Profile};
 use seesaw_room::{Connection, Ending, Opening};
@@ -19,6 +20,7 @@ use crate::browser::keys::KeyPair;
 use crate::browser::{self, address, clock, random};
 use crate::driver::BackendChoice;
 use crate::report;
+use crate::storage::admission::{self, Admitted};
 use crate::storage::identity::{self, Identity};
 use crate::storage::other_tabs::{self, Probe};
 use crate::storage::scores::Scores;
@@ -35,6 +37,8 @@ pub(crate) enum Msg {
     TabChecked { game: RoomId, identity: Identity, in_use: bool },
     /// The player's key pair has been opened. `keys` is `None` if the key script could not be loaded.
     KeyOpened { game: RoomId, identity: Identity, keys: Option<KeyPair> },
+    /// The host has answered the knock of [`State::Knocking`] with yes.
+    Admitted,
     /// Another tab wants to continue as this tab's player.
     PlayerRequested,
     /// The person starts the round of a challenge with this profile.
@@ -55,6 +59,11 @@ pub(super) enum State {
     ),
     /// This tab has no identity in the game, and the page is about to ask its person for a name.
     NoIdentity,
+    /// A player of this browser was removed from the game, so the host is asked about the new player.
+    Knocking {
+        invitation: Invitation,
+        profile: Profile,
+    },
     /// The browser looks for the player's key, or makes one.
     OpeningKey,
     /// The script that keeps the keys could not be loaded.
@@ -120,6 +129,10 @@ impl JoinFlow {
                 let playing = Playing::start(game, key, identity, backend, &callbacks.playing);
                 *state = State::Playing(playing);
             }
+            Msg::Admitted => {
+                let State::Knocking { invitation, .. } = state else { return };
+                *state = enter_as_player(invitation.room, callbacks);
+            }
             Msg::PlayerRequested => {
                 log::info!("the player continues in another tab");
                 let previous = core::mem::replace(state, State::MovedToOtherTab);
@@ -142,6 +155,23 @@ impl JoinFlow {
                 playing.expire_host_timeout();
             }
         }
+    }
+
+    /// Starts again as a new player, if the person has just typed the game's code, and the player as whom the tab tried
+    /// to return turns out to be removed. A removal can't be undone.
+    pub(super) fn replace_removed_player(&mut self) {
+        let Some(snapshot) = self.snapshot() else { return };
+        let game = snapshot.invitation.room;
+        if snapshot.connection != Connection::Ended(Ending::Removed)
+            || admission::kept(game).is_none()
+        {
+            return;
+        }
+        // The session saves itself when it is dropped, so it must be gone before the tab forgets it.
+        self.state = State::NoIdentity;
+        identity::forget(game);
+        Identity::fresh(Opening::Join, person::suggestion()).save(game);
+        self.state = enter_as_player(game, &self.callbacks);
     }
 
     /// The name under which this page's scores are stored; `None` in a duel, which stores none.
@@ -203,7 +233,10 @@ impl JoinFlow {
     /// The page that is shown.
     pub(super) fn page(&self) -> Page {
         match &self.state {
-            State::CheckingTab(_) | State::NoIdentity | State::OpeningKey => Page::Connecting,
+            State::CheckingTab(_)
+            | State::NoIdentity
+            | State::Knocking { .. }
+            | State::OpeningKey => Page::Connecting,
             State::Challenged(_) => Page::Join,
             State::Finished(_) => Page::Result,
             State::KeyScriptFailed | State::UnreadableChallenge | State::MovedToOtherTab => {
@@ -232,10 +265,17 @@ fn enter_as_player(game: RoomId, callbacks: &Callbacks) -> State {
         address::replace(invitation, false);
     }
 
+    // An identity in incarnation 0 has not played yet.
+    let must_knock = identity.incarnation == 0
+        && identity::knows_of_removal(game)
+        && admission::kept(game) != Some(Admitted::ByHost);
+    if must_knock && let Some(invitation) = address::invitation() {
+        return State::Knocking { invitation, profile: identity.profile };
+    }
+
     // Another tab may be using this identity in two cases. First, this tab may be a duplicate: a page marks its
     // identity as held until it unloads, and a duplicate inherits the mark. Second, another tab may have taken over the
-    // copy of the player that this tab parked in the shared storage. An identity in incarnation 0 has not played yet,
-    // and so has no parked copy.
+    // copy of the player that this tab parked in the shared storage. A new identity has no parked copy.
     let is_new_or_still_parked = identity.incarnation == 0 || identity::is_parked(game);
     if !identity::is_held(game) && is_new_or_still_parked {
         return resume_identity(game, identity, callbacks);

@@ -1,10 +1,12 @@
-//! The page of a person who has a game's join code, and *knocks*: asks the host for the invitation.
+//! The page of a person who *knocks*: asks the host for the invitation with the game's join code, or asks to be let in
+//! again after a removal.
 
-use game::reception::{Answer, Knocker, Side};
+use game::reception::{Answer, Knocker, Remark, Side};
 use log::Level;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::profile::Profile;
+use seesaw_room::Connection;
 use yew::prelude::*;
 
 use super::copy_details::CopyDetailsAfterWait;
@@ -13,13 +15,23 @@ use crate::browser::focus::PageFocus;
 use crate::browser::{clock, online, random};
 use crate::driver::ReceptionDriver;
 use crate::pages::{Door, KnockingProps};
+use crate::storage::admission::{self, Admitted};
 use crate::storage::last_game;
 use crate::text::{self, Failure, Remedy};
 use crate::view_model::Page;
 
+/// The game at which a person knocks.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum KnockTarget {
+    /// The game that has this code.
+    Code(JoinCode),
+    /// The game of this invitation, from which a player of this browser was removed.
+    AfterRemoval(Invitation),
+}
+
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct KnockPageProps {
-    pub(crate) code: JoinCode,
+    pub(crate) target: KnockTarget,
     /// Who knocks.
     pub(crate) profile: Profile,
     pub(crate) on_admitted: Callback<Invitation>,
@@ -52,7 +64,7 @@ impl Component for KnockPage {
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let old_answer = self.knocker.side().answer();
-        let was_waiting_for_round = self.knocker.side().waits_for_round();
+        let old_remark = self.knocker.side().remark().cloned();
         let was_knocking = self.is_knocking();
         match msg {
             Msg::EventQueued => self.knocker.process_events(),
@@ -63,46 +75,70 @@ impl Component for KnockPage {
 
         let answer = self.knocker.side().answer();
         if answer == old_answer {
-            // Besides the answer, the page shows only whether the knocks go on, and whether they wait for a round.
+            // Besides the answer, the page shows only whether the knocks go on, and what they wait for.
             return was_knocking != self.is_knocking()
-                || was_waiting_for_round != self.knocker.side().waits_for_round();
+                || old_remark.as_ref() != self.knocker.side().remark();
         }
         log_answer(answer);
         if let Answer::Admitted(invitation) = answer {
+            let is_approved = self.knocker.side().remark() == Some(&Remark::ApprovedByHost);
+            let admitted = if is_approved { Admitted::ByHost } else { Admitted::Unasked };
+            admission::keep(invitation.room, admitted);
             ctx.props().on_admitted.emit(invitation);
         }
         true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let KnockPageProps { code, profile, on_leave, .. } = ctx.props();
-        if let Some(failure) = self.failure() {
+        let KnockPageProps { target, profile, on_leave, .. } = ctx.props();
+        let code = self.knocker.side().code();
+        if let Some(failure) = self.failure(*target) {
             let on_remedy = ctx.link().callback(Msg::RemedyChosen);
-            return html! { <Failed {failure} code={*code} is_retrying={self.is_knocking()} {on_remedy} /> };
+            return html! { <Failed {failure} {code} is_retrying={self.is_knocking()} {on_remedy} /> };
         }
         let is_heard = self.knocker.side().answer() != Answer::NotYet;
         let on_cancel = on_leave.reform(|_| ());
-        let knocking = KnockingProps { code: *code, colour: profile.colour, is_heard, on_cancel };
+        let knocking = KnockingProps { code, colour: profile.colour, is_heard, on_cancel };
         let words = text::current_language().words();
         let status = if is_heard { words.host_decides() } else { words.finding_host() };
+        let note = match (self.knocker.side().remark(), target) {
+            (Some(Remark::InRound), _) => Some(words.round_runs().to_owned()),
+            (Some(Remark::Awaiting(name)), _) => {
+                Some(text::fill(words.awaiting_decider(), &[&text::isolated(name)]))
+            }
+            (_, KnockTarget::AfterRemoval(_)) => Some(words.asked_after_removal().to_owned()),
+            (_, KnockTarget::Code(_)) => None,
+        };
         html! {
-            <Door {knocking} is_in_round={self.knocker.side().waits_for_round()}>
+            <Door {knocking} {note}>
                 <CopyDetailsAfterWait {status} />
             </Door>
         }
     }
 
-    fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
-        let page = if self.failure().is_some() { Page::Failure } else { Page::Connecting };
+    fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
+        let has_failed = self.failure(ctx.props().target).is_some();
+        let page = if has_failed { Page::Failure } else { Page::Connecting };
         self.page_focus.after_drawing(page);
     }
 }
 
 impl KnockPage {
     /// Why the knock has failed; `None` while it is pending, and once it is admitted.
-    fn failure(&self) -> Option<Failure> {
+    fn failure(&self, target: KnockTarget) -> Option<Failure> {
         let words = text::current_language().words();
         let answer = self.knocker.side().answer();
+        if let KnockTarget::AfterRemoval(_) = target {
+            // This person has typed no code, so there is none to correct.
+            let absent_host = text::failure_of(words, Connection::HostAbsent, true, None);
+            return match answer {
+                Answer::Unknown => Some(absent_host),
+                Answer::Refused => {
+                    Some(Failure { problem: words.you_were_removed(), ..absent_host })
+                }
+                _ => text::failure_of_knock(words, answer, online::is_online()),
+            };
+        }
         if answer == Answer::Unknown && self.is_knocking() {
             return Some(text::unanswered_code(words));
         }
@@ -116,12 +152,19 @@ impl KnockPage {
 
 /// Starts to ask the host for the invitation.
 fn knock(ctx: &Context<KnockPage>) -> ReceptionDriver<Knocker> {
-    let KnockPageProps { code, profile, .. } = ctx.props();
-    log::info!("joining by code: asking the host for the invitation");
+    let KnockPageProps { target, profile, .. } = ctx.props();
     let name = profile.name.clone();
-    // If the code belongs to the game that this browser last played in, the host need not decide again.
-    let last_invitation = last_game::recent();
-    let knocker = Knocker::new(clock::now(), *code, name, last_invitation, random::secret());
+    let knocker = match *target {
+        KnockTarget::Code(code) => {
+            log::info!("joining by code: asking the host for the invitation");
+            // If the code belongs to the game that this browser last played in, the host need not decide again.
+            Knocker::new(clock::now(), code, name, last_game::recent(), random::secret())
+        }
+        KnockTarget::AfterRemoval(invitation) => {
+            log::info!("a player of this browser was removed: asking the host to admit a new one");
+            Knocker::after_removal(clock::now(), invitation, name, random::secret())
+        }
+    };
     ReceptionDriver::start(knocker, ctx.link().callback(|()| Msg::EventQueued))
 }
 

@@ -21,7 +21,7 @@ use crate::driver::{self, BackendChoice, Driver};
 use crate::storage::identity::{self, Identity};
 use crate::storage::other_tabs::{self, TabResponder};
 use crate::storage::shared_notes::{FORMER_PLAYERS, REMOVED, SECOND_PLAYERS};
-use crate::storage::{best_round, last_game, match_settings, person, preferences};
+use crate::storage::{admission, best_round, last_game, match_settings, person, preferences};
 use crate::view_model::{self, FinishedRound, GameMode, GameView, Page, Score, Shown};
 
 pub(super) struct Callbacks {
@@ -38,7 +38,7 @@ pub(super) struct Playing {
     records: Records,
     hosted_lobby: Option<HostedLobby>,
     /// Tells other tabs of this player. A display has no player, and a practice exists in this tab only.
-    _other_tabs: Option<(TabResponder, Parking)>,
+    other_tabs: Option<(TabResponder, Parking)>,
     _cue_listener: EventListener,
 }
 
@@ -66,9 +66,11 @@ impl Playing {
         let driver = Driver::start(config, backend, with_cues);
 
         let is_online_player = mode == GameMode::Online && !identity.profile.is_display();
-        let _other_tabs = if is_online_player {
-            // Clear the mark that this player was removed or abandoned, since the player is in the game again.
-            FORMER_PLAYERS.set(&identity.token, None);
+        let other_tabs = if is_online_player {
+            if !identity::is_removed(&identity) {
+                // Clear the mark that this player was abandoned, since the player is in the game again.
+                FORMER_PLAYERS.set(&identity.token, None);
+            }
             let on_request = callbacks.on_player_requested.clone();
             let responder =
                 TabResponder::of(game, identity.token.clone(), move || on_request.emit(()));
@@ -84,7 +86,7 @@ impl Playing {
             shown: Shown::new(mode),
             records: Records::default(),
             hosted_lobby: None,
-            _other_tabs,
+            other_tabs,
             _cue_listener,
         })
     }
@@ -121,8 +123,14 @@ impl Playing {
             preferences::close_sound_offer();
         }
         if new.connection == Connection::Ended(Ending::Removed) {
-            // Mark the player as removed, so that a tab that opens the invitation prefers this browser's other players.
+            // No tab offers to continue as this player any more, and a new player of this browser must knock.
+            self.other_tabs = None;
             FORMER_PLAYERS.set(&self.identity.token, Some(REMOVED));
+        }
+        let was_accepted = self.shown.snapshot().is_some_and(|old| is_accepted(old));
+        if self.is_online_player() && is_accepted(new) && !was_accepted {
+            // The host's answer to a knock must not outweigh a later removal.
+            admission::forget();
         }
         self.store_hosting_status(new);
 
@@ -279,6 +287,12 @@ impl Playing {
         drop(self.hosted_lobby);
         other_tabs::hand_over(self.game, &self.identity.token);
     }
+}
+
+/// Whether the host lists this player as connected.
+fn is_accepted(snapshot: &Snapshot) -> bool {
+    matches!(snapshot.connection, Connection::Connected { .. })
+        && snapshot.player(snapshot.me).is_some_and(|me| me.connected)
 }
 
 fn hosts_game(snapshot: &Snapshot) -> bool {

@@ -39,7 +39,9 @@ pub(super) fn confirm(
 
 /// Asks the host whether to let somebody in.
 pub(super) fn admit(words: &Words, knock: &Knock, on_answer: &Callback<bool>) -> Html {
-    let mut prompt = text::fill(words.knocks(), &[&knock.name]);
+    let template =
+        if knock.is_after_removal { words.knocks_after_removal() } else { words.knocks() };
+    let mut prompt = text::fill(template, &[&knock.name]);
     if knock.others_waiting > 0 {
         prompt += &format!(" (+{})", knock.others_waiting);
     }

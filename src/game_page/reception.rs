@@ -1,7 +1,7 @@
 //! Connects a game page to the game's join code: the host holds the code and answers knocks, and the others show it.
 
 use game::Admission;
-use game::reception::{Keeper, Member, Situation};
+use game::reception::{Decider, Keeper, Member, Situation};
 use seesaw_protocol::join_code::JoinCode;
 use seesaw_room::Connection;
 use yew::Callback;
@@ -10,7 +10,7 @@ use super::playing::Playing;
 use crate::browser::{clock, random};
 use crate::driver::ReceptionDriver;
 use crate::storage::identity;
-use crate::text;
+use crate::text::{self, Words};
 use crate::view_model::{GameMode, Page};
 
 #[derive(Clone, Copy)]
@@ -27,6 +27,8 @@ pub(super) struct Knock {
     /// Identifies the knock in [`Msg::Answer`].
     pub(super) number: u32,
     pub(super) name: String,
+    /// Whether the person's browser had a player who was removed from this game.
+    pub(super) is_after_removal: bool,
     /// The number of further people waiting.
     pub(super) others_waiting: usize,
 }
@@ -35,6 +37,7 @@ pub(super) struct Knock {
 pub(super) struct Reception {
     /// Whether this page is a display.
     is_display: bool,
+    decider: Decider,
     on_event_queued: Callback<()>,
     /// `None` before the first snapshot, and after the end of the session.
     driver: Option<ReceptionDriver<Member>>,
@@ -47,6 +50,7 @@ impl Reception {
     pub(super) fn new(is_display: bool, send: &Callback<Msg>) -> Self {
         Self {
             is_display,
+            decider: Decider::Host,
             on_event_queued: send.reform(|()| Msg::EventQueued),
             driver: None,
             has_reported_knock: false,
@@ -58,7 +62,7 @@ impl Reception {
         let Some(driver) = &mut self.driver else { return false };
         let mut must_draw = true;
         match msg {
-            Msg::EventQueued => must_draw = self.process_events(),
+            Msg::EventQueued => must_draw = self.process_events(playing),
             Msg::Answer { number, admits } => driver.update_side(|member| {
                 if let Some(keeper) = member.keeper_mut() {
                     keeper.decide(number, admits);
@@ -120,7 +124,22 @@ impl Reception {
             }
         });
         self.save_code_if_changed(old_code);
+        self.update_decider(playing);
         self.report_knock(playing);
+    }
+
+    /// On a display, tells the keeper whether a person is left who could be asked.
+    fn update_decider(&mut self, playing: &Playing) {
+        if !self.is_display {
+            return;
+        }
+        let Some(driver) = &mut self.driver else { return };
+        self.decider = playing.driver().expected_person().map_or(Decider::Nobody, Decider::Awaited);
+        driver.update_side(|member| {
+            if let Some(keeper) = member.keeper_mut() {
+                keeper.set_decider(self.decider.clone());
+            }
+        });
     }
 
     /// Tells the session when a newcomer begins to wait, and when none is left, so that the next round can wait too.
@@ -132,15 +151,20 @@ impl Reception {
         }
     }
 
-    /// Handles the driver's pending events. Returns whether the join code or the knock that the page shows has changed.
-    fn process_events(&mut self) -> bool {
+    /// Handles the driver's pending events. Returns whether anything that the page shows has changed.
+    fn process_events(&mut self, playing: Option<&Playing>) -> bool {
         let old_code = self.code();
         let old_knock = self.first_knock();
+        let old_decider = self.decider.clone();
+        if let Some(playing) = playing {
+            // During a match, the end of a player's absence changes no snapshot.
+            self.update_decider(playing);
+        }
         if let Some(driver) = &mut self.driver {
             driver.process_events();
         }
         self.save_code_if_changed(old_code);
-        self.code() != old_code || self.first_knock() != old_knock
+        self.code() != old_code || self.first_knock() != old_knock || self.decider != old_decider
     }
 
     pub(super) fn code(&self) -> Option<JoinCode> {
@@ -152,11 +176,28 @@ impl Reception {
         if page.section() == Page::Playing { None } else { self.first_knock() }
     }
 
+    /// What a display says about a newcomer for whom it can't decide.
+    pub(super) fn line_for_display(&self, words: &Words) -> Option<String> {
+        let knock = self.first_knock()?;
+        let awaited = match &self.decider {
+            Decider::Host => return None,
+            Decider::Awaited(name) => text::fill(words.waiting_for(), &[&text::isolated(name)]),
+            Decider::Nobody => words.waiting_for_player().to_owned(),
+        };
+        Some(format!("{}. {awaited}.", text::fill(words.knocks(), &[&knock.name])))
+    }
+
     /// The first of the knocks that wait for the host's decision.
     fn first_knock(&self) -> Option<Knock> {
-        let mut pending_knocks = self.keeper()?.waiting();
+        let keeper = self.keeper()?;
+        let mut pending_knocks = keeper.waiting();
         let (number, name) = pending_knocks.next()?;
-        Some(Knock { number, name: text::isolated(name), others_waiting: pending_knocks.count() })
+        Some(Knock {
+            number,
+            name: text::isolated(name),
+            is_after_removal: keeper.is_after_removal(number),
+            others_waiting: pending_knocks.count(),
+        })
     }
 
     /// The part of the reception that holds the code and answers knocks. Only the host has one.

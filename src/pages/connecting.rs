@@ -55,14 +55,15 @@ pub(crate) struct KnockingProps {
 /// The page of a person who waits to be let into a game. It keeps the screen on.
 #[component]
 pub(crate) fn Knocking(props: &KnockingProps) -> Html {
-    html! { <Door knocking={props.clone()} is_in_round=false /> }
+    html! { <Door knocking={props.clone()} /> }
 }
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct DoorProps {
     pub(crate) knocking: KnockingProps,
-    /// Whether the host is in a round.
-    pub(crate) is_in_round: bool,
+    /// Why the person must wait.
+    #[prop_or_default]
+    pub(crate) note: Option<String>,
     /// Shown at the end of the page.
     #[prop_or_default]
     pub(crate) children: Html,
@@ -70,7 +71,7 @@ pub(crate) struct DoorProps {
 
 /// As [`Knocking`], with the reason for a longer wait.
 #[component]
-pub(crate) fn Door(DoorProps { knocking, is_in_round, children }: &DoorProps) -> Html {
+pub(crate) fn Door(DoorProps { knocking, note, children }: &DoorProps) -> Html {
     let words = use_words();
     use_wake_lock(true);
     let status = if knocking.is_heard { words.host_decides() } else { words.finding_host() };
@@ -80,8 +81,8 @@ pub(crate) fn Door(DoorProps { knocking, is_in_round, children }: &DoorProps) ->
             <h1 class="code" id="heading">{ knocking.code.grouped() }</h1>
             <p class="waiting" aria-live="polite" aria-atomic="true">
                 { status }
-                if *is_in_round {
-                    <br />{ words.round_runs() }
+                if let Some(note) = note {
+                    <br />{ note }
                 }
             </p>
             <button class="quiet" onclick={&knocking.on_cancel}>{ words.cancel() }</button>

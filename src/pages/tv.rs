@@ -55,7 +55,7 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link }: &TvProps) -> Html {
     let line = match page {
         Page::Playing => None,
         Page::Lobby if !can_be_joined(snapshot) => None,
-        _ => text::status(words, snapshot),
+        _ => room.waiting_newcomer.clone().or_else(|| text::status(words, snapshot)),
     };
     let has_long_table = page == Page::Podium && scorecard.rounds().count() >= LONG_MATCH;
     let has_wide_table = !has_long_table

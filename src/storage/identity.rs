@@ -2,6 +2,7 @@
 
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::join_code::JoinCode;
+use seesaw_yew::shell::identity as library;
 pub(crate) use seesaw_yew::shell::identity::*;
 
 use super::shared_notes::{FORMER_PLAYERS, REMOVED};
@@ -10,20 +11,24 @@ use crate::browser::storage::Memory;
 /// The key of the join code that this tab has shown last.
 const CODE: &str = "seesaw.code";
 
+/// The parked players of a game as whom a person can go on, beginning with the one that was parked last.
+pub(crate) fn all_parked(game: RoomId) -> impl Iterator<Item = ParkedPlayer> {
+    library::all_parked(game).filter(|player| !is_removed(&player.identity))
+}
+
 /// Whether this browser has a player in a game whose tab is hidden or closed.
 pub(crate) fn has_unseen_player(game: RoomId) -> bool {
     all_parked(game).any(|player| player.tab != TabState::Shown)
 }
 
-/// Whether the host has removed this tab's player from a game or, if the tab has none, all players of this browser.
-pub(crate) fn was_removed(game: RoomId) -> bool {
-    let is_removed =
-        |identity: &Identity| FORMER_PLAYERS.about(&identity.token).as_deref() == Some(REMOVED);
-    if let Some(own) = Identity::load(game) {
-        return is_removed(&own);
-    }
-    let parked: Vec<_> = all_parked(game).collect();
-    !parked.is_empty() && parked.iter().all(|player| is_removed(&player.identity))
+/// Whether this browser has learnt that a host has removed a player.
+pub(crate) fn is_removed(player: &Identity) -> bool {
+    FORMER_PLAYERS.about(&player.token).as_deref() == Some(REMOVED)
+}
+
+/// Whether this browser knows that one of its players was removed from a game.
+pub(crate) fn knows_of_removal(game: RoomId) -> bool {
+    library::all_parked(game).any(|player| is_removed(&player.identity))
 }
 
 /// Stores the join code of this tab's game, so that a host keeps it over a reload.

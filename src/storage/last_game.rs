@@ -28,8 +28,7 @@ pub(crate) fn recent() -> Option<Invitation> {
     let at: u64 = at.parse().ok()?;
     let invitation: Invitation = invitation.parse().ok()?;
     let is_recent = clock::wall_millis() < at.saturating_add(LOOKED_FOR_MS);
-    let can_return =
-        identity::has_unseen_player(invitation.room) && !identity::was_removed(invitation.room);
+    let can_return = identity::has_unseen_player(invitation.room);
     (is_recent && can_return).then_some(invitation)
 }
 

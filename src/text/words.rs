@@ -199,6 +199,10 @@ catalogue_with_groups! {
         host_decides: "Waiting for the host to let you in…",
         /// Below it, while the host is in a round.
         round_runs: "A round is running. The host is asked as soon as it is over.",
+        /// Below it, while a TV waits for the player 0.
+        awaiting_decider: "{0} is asked as soon as they are back.",
+        /// Below it, for somebody who has the link.
+        asked_after_removal: "A player of this browser was removed, so the host is asked.",
         /// The button that lets one key, such as an accessibility switch, press the two sides in turn.
         one_key: "One key: Space or Enter hits both sides in turn",
         /// 0 is a name.
@@ -222,6 +226,8 @@ catalogue_with_groups! {
         go_and_type: "Go to {0} and type",
         /// 0 is a name.
         knocks: "{0} wants to join",
+        /// The same from a browser whose player was removed.
+        knocks_after_removal: "{0} was removed and wants to join again",
         let_in: "Let in",
         not_now: "Not now",
         who_may_join: "Who may join",

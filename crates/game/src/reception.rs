@@ -14,6 +14,7 @@ mod finder;
 mod keeper;
 mod knocker;
 mod member;
+mod remark;
 
 use alloc::string::String;
 
@@ -21,12 +22,10 @@ use seesaw_protocol::signalling::{Envelope, Payload};
 use seesaw_protocol::time::Instant;
 
 pub use finder::Finder;
-pub use keeper::Keeper;
+pub use keeper::{Decider, Keeper};
 pub use knocker::{Answer, Knocker};
 pub use member::{Member, Situation};
-
-/// The text that a keeper sends before each `wait` while its host is in a round. Older knockers ignore it.
-const IN_ROUND: &str = "round";
+pub use remark::Remark;
 
 /// An input from the shell.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -135,6 +135,13 @@ impl Session {
         snapshot::View { room, connection, replication, rounds, away: &away }.snapshot()
     }
 
+    /// The person for whom a display waits while it hosts: one who is connected or away. `None` once all have left.
+    #[must_use]
+    pub fn expected_person(&self) -> Option<&Name> {
+        let person = self.game().expected_person(self.room())?;
+        Some(&self.state().profile(person)?.name)
+    }
+
     /// The replicated state.
     #[must_use]
     pub fn state(&self) -> &GameState {

@@ -159,6 +159,8 @@ pub enum Call {
         key: [u8; 32],
         /// The name that the host sees.
         name: Name,
+        /// Whether the caller's browser knows that a host has removed its player from this room.
+        is_after_removal: bool,
     },
     /// A player asks whether the code is that of its own room.
     Which,
@@ -189,7 +191,10 @@ impl Call {
     #[must_use]
     pub fn encode(&self) -> String {
         match self {
-            Self::Knock { key, name } => format!("knock {} {}", to_hex(key), name.as_str()),
+            Self::Knock { key, name, is_after_removal } => {
+                let verb = if *is_after_removal { "again" } else { "knock" };
+                format!("{verb} {} {}", to_hex(key), name.as_str())
+            }
             Self::Which => "which".into(),
         }
     }
@@ -198,9 +203,11 @@ impl Call {
     #[must_use]
     pub fn decode(text: &str) -> Option<Self> {
         match words(text) {
-            ["knock", key, name] => {
-                Some(Self::Knock { key: array(key)?, name: String::from(name).try_into().ok()? })
-            }
+            [verb @ ("knock" | "again"), key, name] => Some(Self::Knock {
+                key: array(key)?,
+                name: String::from(name).try_into().ok()?,
+                is_after_removal: verb == "again",
+            }),
             ["which", "", ""] => Some(Self::Which),
             _ => None,
         }
@@ -327,8 +334,12 @@ mod tests {
 
     #[test]
     fn messages_survive_their_text_and_no_cut_one_is_misread() {
-        let knock = Call::Knock { key: [0xa7; 32], name: Name::clean("Ana María").unwrap() };
-        for call in [knock, Call::Which] {
+        let knock = |is_after_removal| Call::Knock {
+            key: [0xa7; 32],
+            name: Name::clean("Ana María").unwrap(),
+            is_after_removal,
+        };
+        for call in [knock(false), knock(true), Call::Which] {
             assert_eq!(Call::decode(&call.encode()), Some(call));
         }
         let invitation = Reply::Link { key: [1; 32], record: vec![0, 255, 16] };

@@ -10,6 +10,8 @@ use yew::prelude::*;
 pub(crate) struct Room {
     /// The game's code, once it is known.
     pub(crate) code: Option<JoinCode>,
+    /// For a display that hosts: who has knocked, and for whom that person waits.
+    pub(crate) waiting_newcomer: Option<String>,
     /// For the host: whether a display shows the game.
     pub(crate) has_display: bool,
     /// The latest toast. An open sheet covers the toasts, so the sheet repeats this text.

@@ -19,7 +19,7 @@ use seesaw_protocol::time::Instant;
 use seesaw_room::LinkId;
 
 use super::connection::{Connection, text_of};
-use super::{Action, Heard, IN_ROUND, Side};
+use super::{Action, Heard, Remark, Side};
 use crate::admission::Admission;
 use seesaw_room::transport::cipher::KeyPair;
 
@@ -44,15 +44,28 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
 /// A step that is overdue by this much shows that the page has slept, possibly for longer than a knock lives.
 const SLEEP: Duration = KNOCK_LIFE.saturating_sub(PROBE_INTERVAL);
 
+/// Who can be asked about a newcomer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Decider {
+    /// The person at the page that holds the code.
+    Host,
+    /// A display holds the code, and this player is away or about to take over.
+    Awaited(Name),
+    /// A display holds the code, and no player is connected or away.
+    Nobody,
+}
+
 #[derive(Debug)]
 struct Knock {
     number: u32,
     caller: String,
     key: [u8; 32],
     name: Name,
+    is_after_removal: bool,
     heard_at: Instant,
     /// [`Reply::Wait`] until it is decided.
     reply: Reply,
+    is_approved_by_host: bool,
 }
 
 /// What the keeper does next with its socket.
@@ -77,6 +90,7 @@ pub struct Keeper {
     /// The pause after the next loss of the socket.
     pause: Duration,
     admission: Admission,
+    decider: Decider,
     is_in_round: bool,
     knocks: Vec<Knock>,
     last_number: u32,
@@ -103,6 +117,7 @@ impl Keeper {
             next: (now, Step::Open),
             pause: RETRY[0],
             admission: Admission::Ask,
+            decider: Decider::Host,
             is_in_round: false,
             knocks: Vec::new(),
             last_number: 0,
@@ -124,15 +139,22 @@ impl Keeper {
         waiting.map(|knock| (knock.number, &knock.name))
     }
 
+    /// Whether the waiting knock `number` comes from a browser whose player was removed from this game.
+    #[must_use]
+    pub fn is_after_removal(&self, number: u32) -> bool {
+        self.knocks.iter().any(|knock| knock.number == number && knock.is_after_removal)
+    }
+
     /// Sets how waiting knocks and future ones are answered.
     pub fn set_admission(&mut self, admission: Admission) {
-        if core::mem::replace(&mut self.admission, admission) != admission
-            && admission != Admission::Ask
-        {
-            for number in self.waiting().map(|(number, _)| number).collect::<Vec<_>>() {
-                self.decide(number, admission == Admission::Open);
-            }
-        }
+        self.admission = admission;
+        self.answer_automatically();
+    }
+
+    /// Sets who can be asked. If nobody can, [`Admission::Ask`] lets a newcomer in, who then becomes the host.
+    pub fn set_decider(&mut self, decider: Decider) {
+        self.decider = decider;
+        self.answer_automatically();
     }
 
     /// Sets whether the host is in a round. Those who wait learn it with their next knock.
@@ -140,12 +162,43 @@ impl Keeper {
         self.is_in_round = is_in_round;
     }
 
-    /// Admits or refuses the waiting knock `number`. An admitted newcomer receives the invitation.
+    /// Admits or refuses the waiting knock `number`, as the host has chosen. An admitted newcomer receives the
+    /// invitation.
     pub fn decide(&mut self, number: u32, admits: bool) {
-        let waits = |knock: &&mut Knock| knock.number == number && knock.reply == Reply::Wait;
-        let Some(knock) = self.knocks.iter_mut().find(waits) else { return };
+        let waits = |knock: &Knock| knock.number == number && knock.reply == Reply::Wait;
+        let Some(index) = self.knocks.iter().position(waits) else { return };
+        self.knocks[index].is_approved_by_host = admits;
+        self.answer(index, admits);
+    }
+
+    /// Answers the waiting knocks about which nobody needs to be asked.
+    fn answer_automatically(&mut self) {
+        for index in 0..self.knocks.len() {
+            let knock = &self.knocks[index];
+            if knock.reply == Reply::Wait
+                && let Some(admits) = self.automatic_answer(knock)
+            {
+                self.answer(index, admits);
+            }
+        }
+    }
+
+    /// Whether a knock is admitted; `None` if a person must decide.
+    fn automatic_answer(&self, knock: &Knock) -> Option<bool> {
+        match self.admission {
+            Admission::Closed => Some(false),
+            // Only a host can take back what a host has decided.
+            _ if knock.is_after_removal => None,
+            Admission::Open => Some(true),
+            Admission::Ask if self.decider == Decider::Nobody => Some(true),
+            Admission::Ask => None,
+        }
+    }
+
+    fn answer(&mut self, index: usize, admits: bool) {
+        let knock = &mut self.knocks[index];
         let encrypt_invitation = || {
-            let pair = KeyPair::new(&self.secret, LinkId(number));
+            let pair = KeyPair::new(&self.secret, LinkId(knock.number));
             let mut cipher = pair.agree(handshake::Side::Answerer, knock.key)?;
             let record = cipher.seal(format!("{}", self.invitation).as_bytes())?;
             Some(Reply::Link { key: pair.public(), record })
@@ -159,7 +212,26 @@ impl Keeper {
             let proof = join_code::proof(Invitation::public(self.invitation.room), &knock.caller);
             self.connection.send(Kind::Answer, knock.caller.clone(), Reply::Here(proof).encode());
         }
-        self.connection.send(Kind::Answer, knock.caller.clone(), knock.reply.encode());
+        let caller = knock.caller.clone();
+        self.send_reply(&caller);
+    }
+
+    /// Tells a caller how its knock stands. A caller whose knock is not stored is told to wait.
+    fn send_reply(&mut self, caller: &str) {
+        let knock = self.knocks.iter().find(|knock| knock.caller == caller);
+        let reply = knock.map_or(&Reply::Wait, |knock| &knock.reply);
+        let remark = match (reply, &self.decider) {
+            (Reply::Wait, Decider::Awaited(name)) => Some(Remark::Awaiting(name.clone())),
+            (Reply::Wait, Decider::Host) if self.is_in_round => Some(Remark::InRound),
+            (Reply::Link { .. }, _) if knock.is_some_and(|knock| knock.is_approved_by_host) => {
+                Some(Remark::ApprovedByHost)
+            }
+            _ => None,
+        };
+        if let Some(remark) = remark {
+            self.connection.send(Kind::Answer, caller.into(), remark.encode());
+        }
+        self.connection.send(Kind::Answer, caller.into(), reply.encode());
     }
 
     fn open(&mut self, now: Instant) {
@@ -198,7 +270,9 @@ impl Keeper {
             }
             (Kind::Offer, Some(caller)) if self.has_time_for_call(now) => {
                 match Call::decode(text_of(envelope)) {
-                    Some(Call::Knock { key, name }) => self.handle_knock(now, caller, key, name),
+                    Some(Call::Knock { key, name, is_after_removal }) => {
+                        self.handle_knock(now, caller, key, name, is_after_removal);
+                    }
                     Some(Call::Which) => {
                         let reply = Reply::Here(join_code::proof(self.invitation, caller));
                         self.connection.send(Kind::Answer, caller.clone(), reply.encode());
@@ -218,31 +292,38 @@ impl Keeper {
         self.calls.1 <= CALLS_PER_SECOND
     }
 
-    fn handle_knock(&mut self, now: Instant, caller: &str, key: [u8; 32], name: Name) {
-        let mut reply = Reply::Wait;
+    fn handle_knock(
+        &mut self,
+        now: Instant,
+        caller: &str,
+        key: [u8; 32],
+        name: Name,
+        is_after_removal: bool,
+    ) {
         if let Some(knock) = self.knocks.iter_mut().find(|knock| knock.caller == caller) {
             knock.heard_at = now;
-            reply = knock.reply.clone();
         } else if let Some(number) = self.last_number.checked_add(1)
             && self.knocks.len() < KNOCKS
         {
             self.last_number = number;
-            self.knocks.push(Knock {
+            let knock = Knock {
                 number,
                 caller: caller.into(),
                 key,
                 name,
+                is_after_removal,
                 heard_at: now,
                 reply: Reply::Wait,
-            });
-            if self.admission != Admission::Ask {
-                return self.decide(number, self.admission == Admission::Open);
+                is_approved_by_host: false,
+            };
+            let automatic_answer = self.automatic_answer(&knock);
+            self.knocks.push(knock);
+            if let Some(admits) = automatic_answer {
+                self.answer(self.knocks.len() - 1, admits);
+                return;
             }
         }
-        if self.is_in_round && reply == Reply::Wait {
-            self.connection.send(Kind::Answer, caller.into(), IN_ROUND.into());
-        }
-        self.connection.send(Kind::Answer, caller.into(), reply.encode());
+        self.send_reply(caller);
     }
 }
 

@@ -14,7 +14,7 @@ use seesaw_protocol::transport::Record;
 use seesaw_room::LinkId;
 
 use super::connection::{Connection, text_of};
-use super::{Action, Heard, IN_ROUND, Side};
+use super::{Action, Heard, Remark, Side};
 use seesaw_room::transport::cipher::KeyPair;
 
 /// The interval of the knocks. Two may be lost before the host forgets the newcomer.
@@ -47,6 +47,16 @@ pub enum Answer {
     Unreachable,
 }
 
+/// What a knocker knows of the game.
+#[derive(Clone, Copy, Debug)]
+enum Errand {
+    /// A person has typed a code. `former` is the invitation of the game that this browser has last played in.
+    Typed { former: Option<Invitation> },
+    /// The browser's player was removed from the game of `invitation`. `is_found` says whether the holder of the code
+    /// has proved that it hosts that game: another game may have the first code.
+    AfterRemoval { invitation: Invitation, is_found: bool },
+}
+
 /// Knocks until the answer is final. Without a reply it knocks for five minutes, so [`Answer::Unknown`] and
 /// [`Answer::Unreachable`] are final only once there is no [next wake](Side::next_wake). Our server counts the repeated
 /// knocks as one guess.
@@ -56,15 +66,15 @@ pub struct Knocker {
     name: Name,
     secret: Secret,
     pair: KeyPair,
-    /// The invitation of the game that this browser has last played in.
-    former: Option<Invitation>,
+    errand: Errand,
     connection: Connection,
     /// The knocker's own signalling id.
     id: String,
     answer: Answer,
-    /// Whether the host has said since its last `wait` that it is in a round.
-    has_heard_of_round: bool,
-    waits_for_round: bool,
+    /// The keeper's remark on its last reply.
+    remark: Option<Remark>,
+    /// A remark whose reply has not arrived yet.
+    next_remark: Option<Remark>,
     has_given_up: bool,
     /// [`KNOCK_TIMEOUT`] after the host's last reply, or after the first knock.
     patient_until: Instant,
@@ -86,17 +96,29 @@ impl Knocker {
         former: Option<Invitation>,
         secret: Secret,
     ) -> Self {
+        Self::start(now, code, name, Errand::Typed { former }, secret)
+    }
+
+    /// Knocks for a new player at a game from which this browser's player was removed. Such a knock is never admitted
+    /// automatically.
+    #[must_use]
+    pub fn after_removal(now: Instant, invitation: Invitation, name: Name, secret: Secret) -> Self {
+        let errand = Errand::AfterRemoval { invitation, is_found: false };
+        Self::start(now, JoinCode::of(invitation, 0), name, errand, secret)
+    }
+
+    fn start(now: Instant, code: JoinCode, name: Name, errand: Errand, secret: Secret) -> Self {
         let mut knocker = Self {
             code,
             name,
             pair: KeyPair::new(&secret, LinkId(0)),
             secret,
-            former,
+            errand,
             connection: Connection::default(),
             id: String::new(),
             answer: Answer::NotYet,
-            has_heard_of_round: false,
-            waits_for_round: false,
+            remark: None,
+            next_remark: None,
             has_given_up: false,
             patient_until: now + KNOCK_TIMEOUT,
             next_knock: now,
@@ -112,10 +134,16 @@ impl Knocker {
         self.answer
     }
 
-    /// Whether the host is in a round, and will be asked when that is over.
+    /// What the keeper has said about the answer, if anything.
     #[must_use]
-    pub const fn waits_for_round(&self) -> bool {
-        self.waits_for_round
+    pub const fn remark(&self) -> Option<&Remark> {
+        self.remark.as_ref()
+    }
+
+    /// The code at which this knocks.
+    #[must_use]
+    pub const fn code(&self) -> JoinCode {
+        self.code
     }
 
     const fn waits(&self) -> bool {
@@ -164,17 +192,21 @@ impl Knocker {
             self.id = self.connection.open_as_caller(now, &self.secret);
         }
         let has_code = |invitation| JoinCode::candidates(invitation).any(|code| code == self.code);
-        let call = if self.former.is_some_and(has_code) {
-            Call::Which
-        } else {
-            Call::Knock { key: self.pair.public(), name: self.name.clone() }
+        let call = match self.errand {
+            Errand::Typed { former: Some(former) } if has_code(former) => Call::Which,
+            Errand::AfterRemoval { is_found: false, .. } => Call::Which,
+            errand => Call::Knock {
+                key: self.pair.public(),
+                name: self.name.clone(),
+                is_after_removal: matches!(errand, Errand::AfterRemoval { .. }),
+            },
         };
         self.connection.send(Kind::Offer, self.code.to_peer_id(), call.encode());
         self.next_knock = now + REPEAT;
     }
 
     /// The answer that a message implies, if any.
-    fn read(&mut self, envelope: &Envelope<Payload>) -> Option<Answer> {
+    fn read(&mut self, now: Instant, envelope: &Envelope<Payload>) -> Option<Answer> {
         if envelope.kind == Kind::Error {
             let reason = envelope.payload.as_ref()?.msg.as_deref()?;
             return (reason == TOO_MANY_CODES).then_some(Answer::TooManyGuesses);
@@ -189,28 +221,48 @@ impl Knocker {
             // `EXPIRE` counts only before the first reply. After a reply, the code may be passing to a new host.
             (Kind::Expire, _) if self.answer == Answer::NotYet => Some(Answer::Unknown),
             (Kind::Answer, Some(Reply::Wait)) => {
-                self.waits_for_round = core::mem::take(&mut self.has_heard_of_round);
+                self.remark = self.next_remark.take();
                 Some(Answer::Heard)
             }
-            (Kind::Answer, None) if text_of(envelope) == IN_ROUND => {
-                self.has_heard_of_round = true;
+            (Kind::Answer, None) => {
+                self.next_remark = Remark::decode(text_of(envelope));
                 None
             }
             (Kind::Answer, Some(Reply::No)) => Some(Answer::Refused),
             (Kind::Answer, Some(Reply::Closed)) => Some(Answer::Closed),
-            // If the proof belongs to another game, `former` is dropped and the next knock is an ordinary one.
-            (Kind::Answer, Some(Reply::Here(proof))) => {
-                let former = self.former.take()?;
-                let proves = |invitation| join_code::proof(invitation, &self.id) == proof;
-                let is_same_game = proves(former) || proves(Invitation::public(former.room));
-                is_same_game.then_some(Answer::Admitted(former))
-            }
+            (Kind::Answer, Some(Reply::Here(proof))) => self.read_proof(now, proof),
             (Kind::Answer, Some(Reply::Link { key, record })) => {
+                self.remark = self.next_remark.take();
                 let mut cipher = self.pair.agree(handshake::Side::Offerer, key)?;
                 let invitation = cipher.open(&Record::decode(&record)?)?;
                 core::str::from_utf8(&invitation).ok()?.parse().ok().map(Answer::Admitted)
             }
             _ => None,
+        }
+    }
+
+    /// Learns from its proof which game the holder of the code hosts.
+    fn read_proof(&mut self, now: Instant, proof: [u8; 16]) -> Option<Answer> {
+        let proves = |invitation| join_code::proof(invitation, &self.id) == proof;
+        match &mut self.errand {
+            // If the proof belongs to another game, `former` is dropped and the next knock is an ordinary one.
+            Errand::Typed { former } => {
+                let former = former.take()?;
+                let is_same_game = proves(former) || proves(Invitation::public(former.room));
+                is_same_game.then_some(Answer::Admitted(former))
+            }
+            Errand::AfterRemoval { is_found: true, .. } => None,
+            Errand::AfterRemoval { invitation, is_found } => {
+                if proves(*invitation) {
+                    *is_found = true;
+                } else {
+                    let mut later =
+                        JoinCode::candidates(*invitation).skip_while(|&it| it != self.code);
+                    self.code = later.nth(1)?;
+                }
+                self.knock(now);
+                None
+            }
         }
     }
 }
@@ -227,7 +279,7 @@ impl Side for Knocker {
                     // Any message shows that the server is back.
                     self.set_answer(now, Answer::NotYet);
                 }
-                if let Some(answer) = self.read(&envelope) {
+                if let Some(answer) = self.read(now, &envelope) {
                     self.set_answer(now, answer);
                 }
             }

@@ -37,6 +37,7 @@ mod preconnection;
 mod redraws;
 mod relay;
 mod released;
+mod removals;
 mod reports;
 mod rest;
 mod screen_readers;

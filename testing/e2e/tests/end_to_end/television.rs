@@ -104,6 +104,31 @@ fn a_television_starts_a_game_for_the_phones_in_the_room() -> Result<()> {
 }
 
 #[test]
+fn a_television_waits_for_an_away_host_and_lets_a_friend_host_once_all_have_left() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, ben, tv] = &testbed.players(["Ana", "Ben", "TV"]).await?;
+        tv.browser().set_viewport(SCREEN).await?;
+        let link = ana.start_game().await?;
+        tv.browser().open(&format!("{link}/tv")).await?;
+        let code = tv.lobby().await?.code().await?;
+        ana.lobby().await?.choose_more("Everybody with the link. Ask me about the code").await?;
+        ana.browser().open("about:blank").await?;
+        tv.wait_for_text("Ana is away").await?;
+
+        ben.open_landing_page().await?.enter_code("Ben", &code).await?;
+        ben.wait_for_text("Ana is asked as soon as they are back").await?;
+        tv.wait_for_text("Ben wants to join. Waiting for Ana").await?;
+        tv.inspect("9-tv-knock").await?;
+        ana.browser().open(&link).await?;
+        ana.wait_for_text("Ben wants to join").await?;
+        ana.lobby().await?.leave().await?;
+
+        ben.lobby().await?.wait_for_players(&["Ben"]).await?;
+        ben.lobby().await?.open_settings().await
+    })
+}
+
+#[test]
 fn a_television_joins_a_running_game_by_its_code_with_a_remote_control() -> Result<()> {
     const COVERS_NAME: &str = "const [reaction, name] = ['.floating span', '.name']
             .map(part => document.querySelector(`[data-player-name=Ana] ${part}`));

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use game::Admission;
-use game::reception::{Action, Answer, Finder, Heard, Keeper, Knocker, Member, Side, Situation};
+use game::reception::{
+    Action, Answer, Decider, Finder, Heard, Keeper, Knocker, Member, Remark, Side, Situation,
+};
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::{Invitation, InviteCode};
@@ -116,7 +118,7 @@ fn a_friend_who_knocks_hears_of_a_round_only_while_one_runs() {
         host.follow(server.now(), situation, || Secret([1; 32]));
         server.run(3, &mut [&mut host, &mut friend]);
         assert_eq!(friend.answer(), Answer::Heard);
-        assert_eq!(friend.waits_for_round(), is_in_round);
+        assert_eq!(friend.remark(), is_in_round.then_some(&Remark::InRound));
     }
 }
 
@@ -323,4 +325,107 @@ fn the_host_remembers_few_knocks_and_forgets_those_who_have_gone() {
     assert_eq!(host.waiting().count(), 40);
     server.run(9, &mut [&mut host]);
     assert_eq!(host.waiting().count(), 0);
+}
+
+fn removed_knocker(now: Instant) -> Knocker {
+    let name = Name::clean("Pest").expect("the name is visible");
+    Knocker::after_removal(now, link(), name, Secret([7; 32]))
+}
+
+#[test]
+fn a_knock_after_a_removal_is_never_admitted_automatically() {
+    let ana = Name::clean("Ana").unwrap();
+    for admission in [Admission::Open, Admission::Ask] {
+        for decider in [Decider::Host, Decider::Awaited(ana.clone()), Decider::Nobody] {
+            let mut server = Server::default();
+            let mut host = keeper();
+            let mut pest = removed_knocker(START);
+            server.run(1, &mut [&mut host, &mut pest]);
+
+            host.set_admission(admission);
+            host.set_decider(decider.clone());
+            let mut late_pest =
+                Knocker::after_removal(server.now(), link(), ana.clone(), Secret([8; 32]));
+            server.run(10, &mut [&mut host, &mut pest, &mut late_pest]);
+
+            assert_eq!(
+                [pest.answer(), late_pest.answer()],
+                [Answer::Heard; 2],
+                "{admission:?}, {decider:?}"
+            );
+            assert!(host.is_after_removal(1));
+        }
+    }
+}
+
+#[test]
+fn a_newcomer_learns_whether_the_host_was_asked() {
+    let mut server = Server::default();
+    let mut host = keeper();
+    host.set_admission(Admission::Open);
+    let mut forgiven = removed_knocker(START);
+    server.run(1, &mut [&mut host, &mut forgiven]);
+    let mut friend = knocker(server.now(), 2);
+
+    host.decide(1, true);
+    server.run(1, &mut [&mut host, &mut forgiven, &mut friend]);
+
+    assert_eq!([forgiven.answer(), friend.answer()], [Answer::Admitted(link()); 2]);
+    assert_eq!(forgiven.remark(), Some(&Remark::ApprovedByHost));
+    assert_eq!(friend.remark(), None);
+}
+
+#[test]
+fn a_closed_game_refuses_a_knock_after_a_removal_unasked() {
+    let mut host = keeper();
+    host.set_admission(Admission::Closed);
+    let mut pest = removed_knocker(START);
+
+    Server::default().run(1, &mut [&mut host, &mut pest]);
+
+    assert_eq!(pest.answer(), Answer::Closed);
+}
+
+#[test]
+fn a_knock_after_a_removal_passes_another_game_that_has_the_first_code() {
+    let other_game = Invitation { room: RoomId::from_random(8), ..link() };
+    let mut other_host =
+        Keeper::new(START, other_game, Some(JoinCode::of(link(), 0)), Secret([3; 32]));
+    let mut host = Keeper::new(START, link(), Some(JoinCode::of(link(), 1)), Secret([1; 32]));
+    let mut pest = removed_knocker(START);
+
+    Server::default().run(1, &mut [&mut other_host, &mut host, &mut pest]);
+
+    assert_eq!(other_host.waiting().count(), 0);
+    assert_eq!(host.waiting().count(), 1);
+}
+
+#[test]
+fn a_display_lets_a_friend_in_only_when_no_player_is_left_to_ask() {
+    let ana = Name::clean("Ana María").unwrap();
+    let mut server = Server::default();
+    let mut display = keeper();
+    display.set_decider(Decider::Awaited(ana.clone()));
+    let mut friend = knocker(START, 2);
+    server.run(10, &mut [&mut display, &mut friend]);
+    assert_eq!(friend.answer(), Answer::Heard);
+    assert_eq!(friend.remark(), Some(&Remark::Awaiting(ana)));
+
+    display.set_decider(Decider::Nobody);
+    server.run(1, &mut [&mut display, &mut friend]);
+
+    assert_eq!(friend.answer(), Answer::Admitted(link()));
+    assert_eq!(friend.remark(), None, "nobody was asked");
+}
+
+#[test]
+fn a_closed_game_stays_closed_when_all_players_have_left() {
+    let mut display = keeper();
+    display.set_admission(Admission::Closed);
+    display.set_decider(Decider::Nobody);
+    let mut friend = knocker(START, 2);
+
+    Server::default().run(1, &mut [&mut display, &mut friend]);
+
+    assert_eq!(friend.answer(), Answer::Closed);
 }

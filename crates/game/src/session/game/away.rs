@@ -34,6 +34,17 @@ impl Game {
         self.state().members().into_iter().filter(is_away).collect()
     }
 
+    /// A person who is connected, or else one who is away, also during a match. An away host comes before its guests.
+    pub(crate) fn expected_person(&self, room: &Room) -> Option<PlayerId> {
+        let view = room.view();
+        let mut connected = view.presence().players().iter().copied();
+        if let Some(person) = connected.find(|&player| !self.state().is_display(player)) {
+            return Some(person);
+        }
+        let away = self.absent_from(next_lobby(self.replication.state())?, room);
+        self.away_host(room, &away).or(away.first().copied())
+    }
+
     /// The one among the `away` players who hosts again on returning.
     pub(crate) fn away_host(&self, room: &Room, away: &[PlayerId]) -> Option<PlayerId> {
         let in_election = room.awaited_host(self.state()).filter(|host| away.contains(host));
