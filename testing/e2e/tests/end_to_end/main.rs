@@ -18,6 +18,7 @@ mod host_actions;
 mod host_migration;
 mod input;
 mod intent;
+mod invitations;
 mod join_code;
 mod lab;
 mod links;
