@@ -80,6 +80,8 @@ fn Button(&ButtonProps { class, label, ref onclick }: &ButtonProps) -> Html {
 
 struct Lab {
     situation: Situation,
+    /// The step from which the reader has gone on to free play, by trying a control.
+    left_step: Option<Place>,
     /// The history before the last change. Differences from it are highlighted.
     before: History,
     /// Why the address could not be read.
@@ -99,6 +101,7 @@ impl Component for Lab {
         let on_address = ctx.link().callback(|()| Msg::AddressChanged);
         let mut lab = Self {
             situation: Situation::Scene(Place::default()),
+            left_step: None,
             before: History::default(),
             error: None,
             travel: None,
@@ -150,7 +153,7 @@ impl Component for Lab {
             <main class="lab" data-replicas={replicas.to_string()} style={format!("--replicas: {replicas}")}>
                 <style>{ include_str!("page/style.css") }</style>
                 <Header {tools} situation={self.situation.clone()} />
-                <Guide {tools} situation={self.situation.clone()} {world} error={self.error} />
+                <Guide {tools} situation={self.situation.clone()} {world} left_step={self.left_step} error={self.error} />
                 <div class="lab-diagram">
                     <VerdictLine {tools} verdict={Verdict::of(shown)} />
                     <div class="lab-cards">for id in 0..replicas { <Card {tools} {id} world={shown} {before} /> }</div>
@@ -192,6 +195,7 @@ impl Lab {
             None => History::new(history.setup()),
         };
         self.situation = situation;
+        self.left_step = None;
         self.error = None;
         self.travel = None;
     }
@@ -208,9 +212,12 @@ impl Lab {
         is_news
     }
 
-    /// Switches to free play with `history`. If that leaves a scene, the browser's back button returns to the scene.
+    /// Switches to free play with `history`. If that leaves a scene, the guide and the browser's Back return to it.
     fn play(&mut self, before: History, history: History) {
         let leaves_scene = matches!(self.situation, Situation::Scene(_));
+        if let Situation::Scene(place) = self.situation {
+            self.left_step = Some(place);
+        }
         self.situation = Situation::Free(history);
         self.before = before;
         self.error = None;

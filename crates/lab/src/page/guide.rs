@@ -51,13 +51,15 @@ pub(super) struct GuideProps {
     pub(super) tools: Rc<Tools>,
     pub(super) situation: Situation,
     pub(super) world: Rc<World>,
+    /// The step that the reader has left by trying a control.
+    pub(super) left_step: Option<Place>,
     /// Why the address could not be read.
     pub(super) error: Option<LinkError>,
 }
 
 /// The sentence of a step with the buttons to its neighbours, or what there is to say in free play.
 #[component]
-pub(super) fn Guide(GuideProps { tools, situation, world, error }: &GuideProps) -> Html {
+pub(super) fn Guide(GuideProps { tools, situation, world, left_step, error }: &GuideProps) -> Html {
     let words = &tools.words;
     let with_bound = |text| fill(text, &[&MAX_ACTIONS.to_string()]);
     let sentence = match (situation, error) {
@@ -72,6 +74,8 @@ pub(super) fn Guide(GuideProps { tools, situation, world, error }: &GuideProps) 
             <p aria-live="polite" aria-atomic="true">{ sentence }</p>
             if let Situation::Scene(place) = situation {
                 { steps(tools, *place) }
+            } else if let Some(place) = left_step {
+                { way_back(tools, *place) }
             }
         </div>
     }
@@ -113,11 +117,28 @@ fn steps(tools: &Tools, place: Place) -> Html {
     html! {
         <div>
             <Button label={words.back()} onclick={place.previous().map(|it| tools.on_click(Msg::Go(Some(it))))} />
-            <span>
-                <small>{ words.scene_titles()[place.scene] }</small>
-                { format!(" {} / {}", place.step + 1, SCENES[place.scene].steps.len()) }
-            </span>
+            { position(tools, place) }
             <Button class="primary" label={next} onclick={tools.on_click(Msg::Go(place.next()))} />
         </div>
+    }
+}
+
+/// The button that returns from free play to a step. It stands where the step's own button stood.
+fn way_back(tools: &Tools, place: Place) -> Html {
+    html! {
+        <div>
+            <span />
+            { position(tools, place) }
+            <Button class="primary" label={tools.words.resume()} onclick={tools.on_click(Msg::Go(Some(place)))} />
+        </div>
+    }
+}
+
+fn position(tools: &Tools, place: Place) -> Html {
+    html! {
+        <span>
+            <small>{ tools.words.scene_titles()[place.scene] }</small>
+            { format!(" {} / {}", place.step + 1, SCENES[place.scene].steps.len()) }
+        </span>
     }
 }

@@ -16,6 +16,7 @@ seesaw_catalogue::catalogue! {
         back: "Back",
         next: "Next",
         next_scene: "Next scene",
+        resume: "Back to the step",
         agree: "The replicas agree",
         differ: "The replicas differ",
         made: "Presses made: {0}",

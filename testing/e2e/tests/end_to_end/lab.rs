@@ -3,7 +3,7 @@
 use anyhow::{Result, ensure};
 use e2e::{
     Device, Player, Role, Viewport, run_test,
-    wait::{Poll, until},
+    wait::{Poll, until, until_page},
 };
 
 /// For each scene: its title, and for each of its steps something that the page then shows.
@@ -153,6 +153,48 @@ fn a_lab_that_can_not_be_loaded_says_so_and_leads_back() -> Result<()> {
         ana.failure().await?.click("Back").await?;
 
         ana.landing().await.map(drop)
+    })
+}
+
+#[test]
+fn the_lab_loads_once_the_network_is_back() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let browser = ana.browser();
+        // Over plain HTTP there is no service worker, whose requests the emulation would not stop.
+        browser.open(&testbed.server().address().replace("127.0.0.1", "seesaw.test")).await?;
+        ana.wait_for_all_parts().await?;
+        browser.enable_network_emulation().await?;
+        for text in ["ERR_INTERNET_DISCONNECTED", "lab.js"] {
+            browser.ignore_console(text);
+        }
+        browser.set_offline(true).await?;
+        browser.click(Role::Link, "How it works").await?;
+        ana.failure().await?.click("Back").await?;
+
+        browser.set_offline(false).await?;
+        browser.click(Role::Link, "How it works").await?;
+
+        browser.find(Role::Button, "Next").await.map(drop)
+    })
+}
+
+#[test]
+fn a_reader_who_tries_a_control_of_the_lab_can_return_to_the_step() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let browser = ana.browser();
+        ana.open_landing_page().await?;
+        browser.click(Role::Link, "How it works").await?;
+        browser.click(Role::Button, "Next").await?;
+        let step = browser.address().await?;
+
+        browser.script::<()>("document.querySelector('.lab-keys button').click()", vec![]).await?;
+        browser.find(Role::Button, "Back to the step").await?;
+        ana.inspect("lab-left-step").await?;
+        browser.click(Role::Button, "Back to the step").await?;
+
+        until_page(&ana, &format!("location.href === '{step}'")).await
     })
 }
 
