@@ -354,11 +354,10 @@ impl Driver {
         let at = clock::now();
         let session = engine.session().statistics(at);
 
-        let is_relayed = |&link: &_| match (backend.online(), engine.transport()) {
-            (Some(platform), Some(transport)) => platform.is_relayed(transport, at, link),
-            _ => false,
-        };
-        let relayed = session.links.iter().map(|link| link.link).filter(is_relayed).collect();
+        let relayed = backend.online().zip(engine.transport()).map(|(platform, transport)| {
+            let links = session.links.iter().map(|link| link.link);
+            links.filter(|&link| platform.is_relayed(transport, at, link)).collect()
+        });
         Statistics {
             at,
             traffic: *self.traffic.borrow(),

@@ -44,8 +44,11 @@ pub(crate) fn statistics(
     for link in links {
         let peer = link.peer.map_or_else(|| "?".into(), |peer| name(words, snapshot, peer.player));
         let millis = link.round_trip.map_or_else(|| "?".into(), tenths);
-        let relayed = now.relayed.contains(&link.link);
-        let template = if relayed { words.relayed_line() } else { words.link_line() };
+        let template = match &now.relayed {
+            None => words.link_line(),
+            Some(relayed) if relayed.contains(&link.link) => words.relayed_line(),
+            Some(_) => words.direct_line(),
+        };
         lines.push(line(template, &[&peer, &millis]));
     }
     lines.join("\n")
@@ -127,7 +130,7 @@ mod tests {
         let mut now = statistics_at(1_000);
         now.traffic.sends(Channel::Live, 20);
         now.frames = 60;
-        now.relayed = vec![seesaw_room::LinkId(2)];
+        now.relayed = Some(vec![seesaw_room::LinkId(2)]);
         let lines = [
             "Connected",
             "You: Ben, incarnation 0",
@@ -136,7 +139,7 @@ mod tests {
             "Frames drawn: 60/s",
             "control: 0/s, 0 B/s out; 0/s, 0 B/s in",
             "live: 1/s, 20 B/s out; 0/s, 0 B/s in",
-            "Ana: 12.3 ms",
+            "Ana: 12.3 ms, WebRTC",
             "?: ? ms, relayed",
         ];
         assert_eq!(statistics(words, Some(&before), &now, &snapshot), lines.join("\n"));
@@ -150,7 +153,8 @@ mod tests {
         snapshot.players[1].positive = 5;
         snapshot.players[2].plays = false;
         let text = |snapshot: &Snapshot| statistics(words, None, &statistics_at(1), snapshot);
-        let counter = "Counter of round 2: P 7, N 8\n  Ana: P 2, N 4\n  Ben: P 5, N 4\nConnected";
+        let counter =
+            "PN-Counter of round 2: P 7, N 8\n  Ana: P 2, N 4\n  Ben: P 5, N 4\nConnected";
         assert!(text(&snapshot).starts_with(counter), "{}", text(&snapshot));
 
         snapshot.settings = snapshot.settings.with_twist(Some(Twist::Blind));

@@ -563,7 +563,7 @@ catalogue_with_groups! {
         details: "Details",
         connected: "Connected",
         /// 0 is the number of the round, 1 and 2 are the sums of all players' counts.
-        counter_line: "Counter of round {0}: P {1}, N {2}",
+        counter_line: "PN-Counter of round {0}: P {1}, N {2}",
         /// 0 is a name, 1 the incarnation.
         me_line: "You: {0}, incarnation {1}",
         /// 0 is a name, 1 a number.
@@ -576,6 +576,8 @@ catalogue_with_groups! {
         channel_line: "{0}: {1}/s, {2} B/s out; {3}/s, {4} B/s in",
         /// 0 is a name, 1 a round-trip time in milliseconds.
         link_line: "{0}: {1} ms",
+        /// The same for a direct connection to another browser.
+        direct_line: "{0}: {1} ms, WebRTC",
         /// The same for a connection that leads through a server.
         relayed_line: "{0}: {1} ms, relayed",
         unreadable_challenge: {

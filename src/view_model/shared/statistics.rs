@@ -28,8 +28,8 @@ pub(crate) struct Statistics {
     pub(crate) traffic: Traffic,
     /// The number of frames that were drawn.
     pub(crate) frames: u64,
-    /// The links that lead through a relay.
-    pub(crate) relayed: Vec<LinkId>,
+    /// The links that lead through a relay. `None` in a practice or a duel, whose links never leave the tab.
+    pub(crate) relayed: Option<Vec<LinkId>>,
     pub(crate) session: SessionStatistics,
 }
 
@@ -109,7 +109,7 @@ pub(crate) mod tests {
             links: vec![link(1, Some(replica(0)), Some(trip)), link(2, None, None)],
         };
         let at = Instant::from_micros(millis * 1_000);
-        Statistics { at, traffic: Traffic::default(), frames: 0, relayed: Vec::new(), session }
+        Statistics { at, traffic: Traffic::default(), frames: 0, relayed: None, session }
     }
 
     #[test]
