@@ -101,6 +101,26 @@ fn a_knock_outlasts_a_click_beside_it_and_the_escape_from_a_sheet() -> Result<()
 }
 
 #[test]
+fn a_knock_leaves_the_button_that_closes_the_menu_free() -> Result<()> {
+    const IS_FREE: &str = "const close = document.querySelector('dialog[open] .top button').getBoundingClientRect();
+        return document.querySelector('dialog .question').getBoundingClientRect().right <= close.left";
+    run_test(async |testbed| {
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        ana.start_game().await?;
+        ben.open_landing_page().await?.enter_code("Ben", &ana.lobby().await?.code().await?).await?;
+        ana.wait_for_text("Ben wants to join").await?;
+        ana.browser().open_menu().await?;
+
+        for size in [(360, 640), (520, 700), (844, 390), (1920, 1080), (1366, 768)] {
+            ana.browser().resize(size).await?;
+            ana.browser().wait_for_animations().await?;
+            ensure!(ana.browser().script(IS_FREE, vec![]).await?, "it is covered at {size:?}");
+        }
+        ana.inspect("3-knock-in-menu").await
+    })
+}
+
+#[test]
 fn the_host_removes_a_stranger_between_two_rounds_and_the_podium_has_both() -> Result<()> {
     const SCORES: &str = "return [...document.querySelectorAll('.scorecard :is(tbody, tfoot) tr')]
         .map(row => [...row.cells].map(cell => cell.textContent).join(' '))";
