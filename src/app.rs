@@ -29,7 +29,7 @@ use crate::browser::focus::PageFocus;
 use crate::browser::{address, random};
 use crate::components::Preference;
 use crate::input::shortcuts;
-use crate::storage::identity::{self, Identity};
+use crate::storage::identity::Identity;
 use crate::storage::{person, preferences, scores};
 use crate::view_model::{Page, Pasted, Route, Shortcut};
 
@@ -48,6 +48,8 @@ const QUIET_ATTEMPTS: u32 = 5;
 enum Msg {
     /// The address has changed, or the identity that this tab stores for the game in the address.
     AddressChanged,
+    /// The game that is shown has put its new link into the address.
+    LinkReplaced,
     /// The person goes to another address.
     Go(Route),
     /// The second part of the code is loaded, or can't be loaded now.
@@ -88,6 +90,8 @@ struct App {
     content: Content,
     /// The key of the current route. It changes when the address names another game link or another challenge.
     key: String,
+    /// The number of contents so far. It is the key of a game's component, which a new link must not recreate.
+    visit: u32,
     /// `Some` while the content is [`Content::Join`].
     newcomer: Option<Newcomer>,
     second_part: SecondPart,
@@ -123,6 +127,7 @@ impl Component for App {
         Self {
             content,
             key: address::route().key(),
+            visit: 0,
             newcomer: newcomer(ctx, content),
             second_part: SecondPart::Coming,
             suggestion,
@@ -144,6 +149,7 @@ impl Component for App {
         self.page_focus.before_drawing();
         match msg {
             Msg::AddressChanged => return self.follow_address(ctx),
+            Msg::LinkReplaced => self.key = address::route().key(),
             Msg::Go(route) => return self.go(ctx, &route),
             Msg::SecondPart(SecondPart::Missing) => {
                 self.failures += 1;
@@ -244,6 +250,7 @@ impl App {
             self.newcomer = newcomer(ctx, content);
             self.content = content;
             self.key = key;
+            self.visit += 1;
             self.code_to_correct = None;
             self.prepare();
         }

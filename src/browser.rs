@@ -26,7 +26,7 @@ pub(crate) mod sound;
 pub(crate) mod vibration;
 pub(crate) mod wake_lock;
 
-use gloo::events::EventListener;
+use gloo::events::{EventListener, EventListenerOptions};
 use js_sys::JsString;
 pub(crate) use seesaw_yew::shell::storage;
 use seesaw_yew::shell::web::{SIGNALLING_META, call, meta};
@@ -35,7 +35,11 @@ pub(crate) use seesaw_yew::shell::web::{
 };
 pub(crate) use seesaw_yew::shell::{alarm, clock, keys, page_lifecycle, random};
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::Element;
+use web_sys::{Element, Event};
+
+/// The events after which a browser allows what takes a gesture. The paddles cancel their touches, and so make no
+/// `click`. An iPhone may report only one of the two ends of a tap.
+pub(crate) const GESTURES: [&str; 4] = ["click", "keydown", "pointerup", "touchend"];
 
 /// The `html` element.
 ///
@@ -56,6 +60,20 @@ pub(crate) fn toggle_root_attribute(name: &str, is_marked: bool) {
 /// Calls `on_change` when another tab writes to the storage that all tabs share, until the listener is dropped.
 pub(crate) fn when_storage_changes(on_change: impl Fn() + 'static) -> EventListener {
     EventListener::new(&window(), "storage", move |_| on_change())
+}
+
+/// Has the browser ask before the page is reloaded or closed, until the listener is dropped.
+pub(crate) fn ask_before_unloading() -> EventListener {
+    let options = EventListenerOptions::enable_prevent_default();
+    EventListener::new_with_options(&window(), "beforeunload", options, Event::prevent_default)
+}
+
+/// Whether the screen reader Orca can run here, which takes a desktop of Linux or another Unix.
+pub(crate) fn may_have_orca() -> bool {
+    let is_unix = window().navigator().user_agent().is_ok_and(|agent| agent.contains("X11"));
+    // An Android tablet can claim to be such a desktop.
+    let touch = window().match_media("(pointer: coarse)").ok().flatten();
+    is_unix && !touch.is_some_and(|query| query.matches())
 }
 
 /// Gives the tab this title.

@@ -94,6 +94,8 @@ pub(crate) struct GamePageProps {
     pub(crate) on_leave: Callback<()>,
     /// This tab no longer has an identity in the game, so the person must be asked for a name.
     pub(crate) on_identity_lost: Callback<()>,
+    /// The page has put a new link to the same game into its address.
+    pub(crate) on_link_replaced: Callback<()>,
     /// The player ends a practice and starts a game with this profile, or a duel on a site without a server.
     pub(crate) on_start: Callback<Profile>,
     pub(crate) on_preference: Callback<Preference>,
@@ -411,6 +413,7 @@ impl GamePage {
             }
             Effect::ReplaceInvitation(invitation) => {
                 address::replace(invitation, ctx.props().mode.is_display());
+                ctx.props().on_link_replaced.emit(());
                 self.notices.toast(words.link_replaced().into());
                 return true;
             }

@@ -93,7 +93,7 @@ impl App {
                 let entered = EnteredCode { code, is_for_display: is_display };
                 let on_other_code = link.callback(move |()| Msg::CorrectCode(entered));
                 knock(
-                    self.key.as_str().into(),
+                    self.visit.into(),
                     KnockPageProps {
                         target: KnockTarget::Code(code),
                         profile,
@@ -110,14 +110,14 @@ impl App {
                     statistics: self.statistics,
                     on_leave,
                     on_identity_lost: link.callback(|()| Msg::AddressChanged),
+                    on_link_replaced: link.callback(|()| Msg::LinkReplaced),
                     on_start: link.callback(|profile| match browser::has_signalling() {
                         true => Msg::GameStarted(profile),
                         false => Msg::Go(Route::Duel),
                     }),
                     on_preference: link.callback(Msg::PreferenceChosen),
                 };
-                // The key recreates the component for another game, or on a switch between player and display.
-                draw(format!("{}{}", self.key, mode.is_display()).into(), props)
+                draw(self.visit.into(), props)
             }
         }
     }

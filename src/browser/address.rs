@@ -163,8 +163,10 @@ pub(crate) fn replace(invitation: Invitation, is_display: bool) {
         address = address + "?" + query;
     }
     if let Ok(history) = browser::window().history() {
+        // The state may mark this entry as the guard against Back.
+        let state = history.state().unwrap_or(JsValue::NULL);
         // The browser may refuse, as in `go`. A stale address does no harm.
-        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&address));
+        let _ = history.replace_state_with_url(&state, "", Some(&address));
     }
 }
 

@@ -87,11 +87,11 @@ impl PageFocus {
 }
 
 /// Moves the focus so that a screen reader passes the arrow keys to the page. Returns the timer of the second step, or
-/// `None` if this player only watches or has a sheet open.
+/// `None` if this player only watches or has a sheet open, or the device needs no detour.
 ///
 /// Once a person has read with ↓, Orca stays in browse mode wherever the page puts the focus. It then takes ← and
 /// → as reading keys too, so the player never scores again. Orca does choose its mode anew when the focus leaves a
-/// tooltip, and chooses focus mode in a toolbar. NVDA switches to focus mode in a toolbar too.
+/// tooltip, and chooses focus mode in a toolbar.
 fn take_arrow_keys() -> Option<Timeout> {
     if browser::sheets::topmost_open_sheet().is_some() {
         return None;

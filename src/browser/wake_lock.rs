@@ -11,9 +11,6 @@ use wasm_bindgen_futures::JsFuture;
 
 use crate::browser::{self, page_lifecycle};
 
-/// The events that count as user gestures. Safari grants a page its first lock only just after a gesture.
-const GESTURES: [&str; 2] = ["click", "keydown"];
-
 /// A lock that keeps the screen on while it is wanted. Dropping it releases the lock.
 #[derive(Default)]
 pub(crate) struct WakeLock {
@@ -93,11 +90,12 @@ fn request(shared: &Rc<Shared>) {
     });
 }
 
+/// Safari grants a page its first lock only just after a gesture.
 fn await_gesture(shared: &Rc<Shared>) {
     let mut gestures = shared.gestures.borrow_mut();
     if shared.wanted.get() && gestures.is_empty() {
         let shared = Rc::clone(shared);
-        gestures.extend(browser::listen(GESTURES, move || request(&shared)));
+        gestures.extend(browser::listen(browser::GESTURES, move || request(&shared)));
     }
 }
 

@@ -49,7 +49,7 @@ impl GamePage {
                 </p>
                 { self.question(ctx).unwrap_or_default() }
                 if takes_arrow_keys {
-                    <ArrowKeys has_detour=true />
+                    <ArrowKeys has_detour={self.window_state.may_have_orca} />
                 }
                 <ContextProvider<Rc<Room>> context={room}>
                     { self.content(ctx) }

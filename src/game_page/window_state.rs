@@ -4,7 +4,7 @@ use gloo::events::EventListener;
 use seesaw_room::Connection;
 use yew::prelude::*;
 
-use crate::browser::{focus, online, reachable_origin};
+use crate::browser::{self, focus, online, reachable_origin};
 
 pub(crate) enum Msg {
     LacksFocus(bool),
@@ -20,6 +20,8 @@ pub(super) struct WindowState {
     /// The URL origin for invitations and challenges, if the page's own origin is a local one such as `localhost`. It
     /// is the server's public address, or its address in the local network.
     pub(super) shareable_origin: Option<AttrValue>,
+    /// Whether a round needs the elements that lead Orca out of its browse mode.
+    pub(super) may_have_orca: bool,
     on_origin: Callback<Option<String>>,
     has_lost_server: bool,
     _listeners: ([EventListener; 3], [EventListener; 2]),
@@ -34,6 +36,7 @@ impl WindowState {
             lacks_focus: focus::is_elsewhere(),
             is_online: online::is_online(),
             shareable_origin: None,
+            may_have_orca: browser::may_have_orca(),
             on_origin: send.reform(Msg::ShareableOrigin),
             has_lost_server: false,
             _listeners: (

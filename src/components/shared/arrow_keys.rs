@@ -8,7 +8,8 @@ const DESCRIPTION: &str = "heading heading-note";
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct ArrowKeysProps {
-    /// Whether it has the parts over which a round leads the focus.
+    /// Whether it has the parts over which a round leads the focus. Only Orca needs them. To any other screen reader
+    /// they would be buttons that do nothing.
     #[prop_or_default]
     pub(crate) has_detour: bool,
 }

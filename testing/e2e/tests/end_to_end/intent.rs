@@ -88,6 +88,76 @@ fn back_asks_before_it_leaves_a_round_and_the_last_player_leaves_at_once() -> Re
     })
 }
 
+#[test]
+fn back_still_asks_after_the_link_was_replaced_and_keeps_the_new_link() -> Result<()> {
+    run_test(async |testbed| {
+        let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        let old = ben.browser().address().await?;
+        start_match(players, 1, round_length::LONGEST).await?;
+        ana.browser().click_in_menu(Role::Button, "Replace the link").await?;
+        ana.browser().click(Role::Button, "Replace it").await?;
+        ben.wait_for_announcement("The game has a new link").await?;
+        let new = ben.browser().address().await?;
+        ensure!(new != old, "the link stays {old}");
+
+        for _ in 0..2 {
+            go_back(ben).await?;
+            ensure!(ben.browser().address().await? == new, "the old link is back");
+            ben.browser().click(Role::Button, "Stay").await?;
+        }
+
+        ben.press(Left, 2).await?;
+        ana.round().await?.wait_for_score("Ben", Score::of(0, 2)).await
+    })
+}
+
+/// Safari's Back skips an entry that was pushed without a recent gesture, and its first wake lock needs a gesture.
+#[test]
+fn a_guest_who_has_waited_gets_the_guard_against_back_and_the_wake_lock_at_a_paddle() -> Result<()>
+{
+    const SAFARI: &str = "window.isActive = false;
+        window.locks = 0;
+        Object.defineProperty(navigator, 'userActivation', { get: () => ({ isActive }) });
+        Object.defineProperty(navigator, 'wakeLock', { value: { request: async () => {
+            if (!isActive) throw new DOMException('', 'NotAllowedError');
+            locks += 1;
+            return { release() { locks -= 1; } };
+        } } });";
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        let ben = testbed.player("Ben", Device::Phone).await?;
+        ben.browser().add_preload_script(SAFARI).await?;
+        let players @ [_, ben] = &[ana, ben];
+        gather_in_lobby(players).await?;
+        start_match(players, 1, round_length::LONGEST).await?;
+        until_page(ben, "history.state === null && locks === 0").await?;
+
+        ben.browser().script::<()>("isActive = true", vec![]).await?;
+        ben.press(Left, 1).await?;
+
+        until_page(ben, "locks === 1").await?;
+        go_back(ben).await
+    })
+}
+
+#[test]
+fn a_reload_asks_during_a_duel_and_not_before_it() -> Result<()> {
+    const ASKS: &str = "!dispatchEvent(new Event('beforeunload', { cancelable: true }))";
+    run_test(async |testbed| {
+        let both = &testbed.player("Both", Device::Desktop).await?;
+        both.open_landing_page().await?;
+        both.browser().click(Role::Link, "Two players").await?;
+        both.lobby().await?;
+        until_page(both, &format!("!({ASKS})")).await?;
+
+        both.browser().type_characters("ad").await?;
+        both.press_all([Left, Right]).await?;
+        both.round().await?;
+
+        until_page(both, ASKS).await
+    })
+}
+
 async fn go_back(player: &Player) -> Result<()> {
     player.browser().script::<()>("history.back()", vec![]).await?;
     player.wait_for_text("Leave the match?").await

@@ -1,7 +1,9 @@
 //! What a screen reader depends on: where the focus is, and what the live regions say, and when.
 
 use anyhow::{Result, ensure};
-use e2e::{Arrow::Left, Player, Role, round_length, run_test, start_match, wait::until_page};
+use e2e::{
+    Arrow::Left, Device, Player, Role, round_length, run_test, start_match, wait::until_page,
+};
 
 use crate::rest::HOLD_CLOCK;
 
@@ -117,6 +119,18 @@ fn the_landing_page_tells_of_the_sounds_and_links_to_the_race_against_bots() -> 
 
         ana.round().await?;
         until_page(ana, HAS_ARROW_KEYS).await
+    })
+}
+
+#[test]
+fn a_round_on_a_phone_has_no_buttons_that_do_nothing() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = &testbed.player("Ana", Device::Phone).await?;
+
+        ana.practise().await?;
+
+        until_page(ana, HAS_ARROW_KEYS).await?;
+        until_page(ana, "!document.querySelector('#arrow-keys [role]')").await
     })
 }
 
