@@ -112,8 +112,9 @@ pub(crate) enum Msg {
     Control(Control),
     /// A host who is alone in the lobby starts (`true`) or stops playing against bots.
     LobbyPractice(bool),
-    /// The player confirms (`true`) or cancels a control that can't be taken back.
-    Confirm(bool),
+    /// The player answers the question about a control that can't be taken back: with the control to carry out, or
+    /// with `None` to cancel.
+    Confirm(Option<Control>),
     JoinFlow(Layer, entry::Msg),
     Reception(reception::Msg),
     Notices(notices::Msg),
@@ -232,9 +233,9 @@ impl GamePage {
                 self.layers.begin_practice(enter(ctx, Layer::LobbyPractice, Mode::Local));
             }
             Msg::LobbyPractice(false) => self.layers.end_practice(),
-            Msg::Confirm(is_confirmed) => {
-                let control = self.confirmation.as_mut().and_then(Confirmation::end_question);
-                if is_confirmed
+            Msg::Confirm(control) => {
+                let question = self.confirmation.as_mut().and_then(Confirmation::end_question);
+                if question.is_some()
                     && let Some(control) = control
                     && let Some(playing) = self.layers.playing_mut(front)
                 {

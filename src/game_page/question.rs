@@ -11,12 +11,13 @@ use crate::components::{AboveSheets, alert};
 use crate::input::dismissal;
 use crate::text::{self, Words};
 
-/// Asks the player to confirm a control. The answer that cancels comes first, and so gets the focus.
+/// Asks the player to confirm a control. The answer that cancels comes first, and so gets the focus. `on_answer` gets
+/// the control to carry out, if any.
 pub(super) fn confirm(
     words: &Words,
     snapshot: &Snapshot,
     control: &Control,
-    on_answer: &Callback<bool>,
+    on_answer: &Callback<Option<Control>>,
 ) -> Html {
     let (prompt, no, yes) = match *control {
         Control::EndMatch => (words.end_the_match().into(), words.play_on(), words.end_it()),
@@ -33,8 +34,14 @@ pub(super) fn confirm(
         }
         _ => (words.leave_the_match().into(), words.stay(), words.leave()),
     };
-    let answers = [(no, false), (yes, true)];
-    html! { <AboveSheets><Question {prompt} {answers} {on_answer} is_user_initiated=true /></AboveSheets> }
+    let on_dismiss = on_answer.reform(|()| None);
+    let carry_out = |control: Control| on_answer.reform(move |()| Some(control.clone()));
+    let mut answers = vec![(no, on_dismiss.clone()), (yes, carry_out(control.clone()))];
+    if let Control::Remove(id) = *control {
+        answers
+            .push((words.remove_and_replace(), carry_out(Control::RemoveAndReplaceInvitation(id))));
+    }
+    html! { <AboveSheets><Question {prompt} {answers} {on_dismiss} is_user_initiated=true /></AboveSheets> }
 }
 
 /// Asks the host whether to let somebody in.
@@ -45,16 +52,19 @@ pub(super) fn admit(words: &Words, knock: &Knock, on_answer: &Callback<bool>) ->
     if knock.others_waiting > 0 {
         prompt += &format!(" (+{})", knock.others_waiting);
     }
-    let answers = [(words.let_in(), true), (words.not_now(), false)];
-    html! { <AboveSheets><Question {prompt} {answers} {on_answer} is_user_initiated=false /></AboveSheets> }
+    let on_dismiss = on_answer.reform(|()| false);
+    let answers =
+        vec![(words.let_in(), on_answer.reform(|()| true)), (words.not_now(), on_dismiss.clone())];
+    html! { <AboveSheets><Question {prompt} {answers} {on_dismiss} is_user_initiated=false /></AboveSheets> }
 }
 
 #[derive(PartialEq, Properties)]
 struct QuestionProps {
     prompt: String,
-    /// The label and the meaning of each answer, the likelier one first.
-    answers: [(&'static str, bool); 2],
-    on_answer: Callback<bool>,
+    /// The label and the action of each answer, the likeliest one first.
+    answers: Vec<(&'static str, Callback<()>)>,
+    /// The action of the answer "no".
+    on_dismiss: Callback<()>,
     /// Whether the player's own action raised the question. If so, the question takes the focus, and a tap outside it
     /// answers no. This is false for a knock, which can appear while the host is doing something else: a tap on the
     /// page, or an Escape that closes a sheet, must not reject the newcomer.
@@ -64,7 +74,6 @@ struct QuestionProps {
 /// A question at the top of the page. It covers no paddle, and the game goes on. Escape answers no.
 #[component]
 fn Question(props: &QuestionProps) -> Html {
-    let [(first_label, first_answer), (second_label, second_answer)] = props.answers;
     let question = use_node_ref();
     let first_button = use_node_ref();
     use_effect_with(
@@ -78,7 +87,7 @@ fn Question(props: &QuestionProps) -> Html {
             || drop(focus)
         },
     );
-    use_dismissal(&question, props.is_user_initiated, props.on_answer.reform(|()| false));
+    use_dismissal(&question, props.is_user_initiated, props.on_dismiss.clone());
     html! {
         <>
             // A question that takes the focus is spoken anyway.
@@ -88,9 +97,13 @@ fn Question(props: &QuestionProps) -> Html {
             <aside ref={question} class={classes!("question", props.is_user_initiated.then_some("confirmation"))}
                 aria-label={props.prompt.clone()}>
                 <p>{ &props.prompt }</p>
-                <button ref={first_button} class="yes"
-                    onclick={props.on_answer.reform(move |_| first_answer)}>{ first_label }</button>
-                <button onclick={props.on_answer.reform(move |_| second_answer)}>{ second_label }</button>
+                for (index, (label, on_choice)) in props.answers.iter().enumerate() {
+                    if index == 0 {
+                        <button ref={&first_button} class="yes" onclick={on_choice.reform(|_| ())}>{ *label }</button>
+                    } else {
+                        <button onclick={on_choice.reform(|_| ())}>{ *label }</button>
+                    }
+                }
             </aside>
         </>
     }

@@ -100,16 +100,22 @@ fn manage(
 ) -> Html {
     let id = player.id;
     let on_remove = on_control.reform(move |_| Control::Remove(id));
+    let on_remove_and_replace = on_control.reform(move |_| Control::RemoveAndReplaceInvitation(id));
+    let is_in_match = matches!(snapshot.phase, Phase::Result { .. });
     html! {
         // The key keeps an open sheet from becoming another player's.
         <div key={id.to_bits()}>
             <Sheet name={text::fill(words.manage(), &[&text::name(words, snapshot, player)])}>
                 <form class="entries" method="dialog">
-                    if player.connected && !matches!(snapshot.phase, Phase::Result { .. }) {
+                    if player.connected && !is_in_match {
                         <button onclick={on_control.reform(move |_| Control::HandOver(id))}>{ words.make_host() }</button>
                     }
                     <button class="alarm" onclick={on_remove}>{ words.remove_now() }</button>
                     <p class="hint">{ words.removal_hint() }</p>
+                    // In a match, the question that follows on "Remove" has this choice.
+                    if !is_in_match {
+                        <button class="alarm" onclick={on_remove_and_replace}>{ words.remove_and_replace() }</button>
+                    }
                 </form>
             </Sheet>
         </div>

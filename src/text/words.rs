@@ -304,6 +304,7 @@ catalogue_with_groups! {
         removal_hint: "To keep this player out, replace the link too.",
         /// The button that confirms the removal.
         remove_now: "Remove",
+        remove_and_replace: "Remove and replace the link",
         /// The settings of a match of one round; 1 is a number of seconds.
         one_round: "1 round of {1} seconds",
         /// The settings of a match; 0 is a number of rounds, 1 of seconds.

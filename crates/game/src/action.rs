@@ -78,6 +78,9 @@ pub enum Control {
     Settings(Settings),
     /// As the host: remove a player, who cannot return. Unless the match is over, it is scored without that player.
     Remove(PlayerId),
+    /// As the host: [remove](Self::Remove) a player, and then [replace the invitation](Self::ReplaceInvitation), so that
+    /// the player does not learn the new one.
+    RemoveAndReplaceInvitation(PlayerId),
     /// Change the player's own profile.
     Profile(Profile),
     /// Leave the game.

@@ -124,6 +124,7 @@ impl Application for Game {
             Step::Decide => {
                 self.compare_if_due(room);
                 self.adopt_lobby(room);
+                self.replace_invitation_after_removal(room);
                 self.advance_rounds(room);
             }
             Step::Announce => self.with_rounds(room, Rounds::advance_gestures),

@@ -2,6 +2,7 @@
 
 mod away;
 mod lobby;
+mod removal;
 
 use alloc::collections::VecDeque;
 
@@ -30,6 +31,8 @@ pub(crate) struct Game {
     pub(super) attendance: Attendance,
     pub(super) rate_limits: RateLimits,
     has_chosen_to_leave: bool,
+    /// The player whose removal still waits for its signature, and after which the invitation is to be replaced.
+    replaces_invitation_after: Option<PlayerId>,
     /// The tasks to hand out before the room's outbox: the game's own events, and the room's outputs that preceded
     /// them.
     tasks: VecDeque<Task<GameEvent>>,
@@ -47,6 +50,7 @@ impl Game {
             attendance: Attendance::default(),
             rate_limits: RateLimits::default(),
             has_chosen_to_leave: false,
+            replaces_invitation_after: None,
             tasks: VecDeque::new(),
         }
     }
@@ -107,6 +111,10 @@ impl Game {
                 self.call_again(room);
             }
             Control::Remove(player) => room.remove(self, player),
+            Control::RemoveAndReplaceInvitation(player) => {
+                self.replaces_invitation_after = Some(player);
+                room.remove(self, player);
+            }
             Control::Profile(chosen) => {
                 // `mechanical_in` names the round in which the player's presses looked like an auto-clicker's. Editing
                 // the profile must not clear that mark.

@@ -1,7 +1,7 @@
 //! A removal holds against the same browser, until the host lets that person in again.
 
 use anyhow::{Result, ensure};
-use e2e::{Player, Role, run_test};
+use e2e::{Device, Player, Role, run_test, wait::until_page};
 
 const ASKS_AGAIN: &str = "was removed and wants to join again";
 
@@ -89,7 +89,7 @@ fn a_player_who_was_removed_while_away_gets_in_by_the_code_after_one_question() 
                 let is_new = format!(
                     "document.querySelector('[data-code]:not([data-code=\"{old_code}\"])')"
                 );
-                e2e::wait::until_page(ana, &is_new).await?;
+                until_page(ana, &is_new).await?;
             }
 
             ben.open_landing_page()
@@ -101,5 +101,21 @@ fn a_player_who_was_removed_while_away_gets_in_by_the_code_after_one_question() 
             ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
         }
         Ok(())
+    })
+}
+
+#[test]
+fn one_tap_removes_a_player_and_keeps_a_private_window_out() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, pest] = &testbed.game(["Ana", "Pest"]).await?;
+        let private_window = testbed.player("Pest", Device::Desktop).await?;
+
+        ana.lobby().await?.manage("Pest").await?;
+        ana.browser().click(Role::Button, "Remove and replace the link").await?;
+        ana.wait_for_announcement("The game has a new link").await?;
+        pest.failure().await?.wait_for_heading("You were removed").await?;
+
+        private_window.request_to_join(&pest.browser().address().await?).await?;
+        private_window.wait_for_text("This link may be mistyped").await
     })
 }

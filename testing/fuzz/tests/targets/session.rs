@@ -168,7 +168,7 @@ fn action(choices: &mut Choices, now: Instant) -> Action {
             let direction = if choices.below(2) == 0 { Direction::Left } else { Direction::Right };
             Action::Press { direction, at: now - Duration::from_millis(u64::from(choices.byte())) }
         }
-        _ => Action::Control(match choices.below(13) {
+        _ => Action::Control(match choices.below(14) {
             0 => Control::Start,
             1 => Control::Next,
             2 => Control::ToLobby,
@@ -184,6 +184,7 @@ fn action(choices: &mut Choices, now: Instant) -> Action {
             }
             10 => Control::React(reaction(choices)),
             11 => Control::Rematch(settings(choices)),
+            12 => Control::RemoveAndReplaceInvitation(player(choices.below(4))),
             _ => Control::Profile(seesaw_room::profile("Cat", 2).expect("a name")),
         }),
     }

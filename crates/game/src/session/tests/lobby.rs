@@ -4,8 +4,9 @@ use seesaw_protocol::handshake::Side;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_room::{Input, count};
 
-use super::{Play, ROUND, SECOND, Script, claim, hello, term};
+use super::{Play, ROUND, SECOND, Script, claim, hello, player, term};
 use crate::Control;
+use crate::delta::Delta;
 use crate::message::Message;
 use crate::stage::{RoundId, Stage};
 
@@ -94,4 +95,33 @@ fn only_a_goodbye_shows_that_a_player_has_left() {
 
     assert!(!cut_off.session.has_said_goodbye(&name));
     assert!(told.session.has_said_goodbye(&name));
+}
+
+#[test]
+fn a_player_who_is_removed_together_with_the_link_never_gets_the_new_one() {
+    let mut script = Script::host(3);
+    let old = script.snapshot().invitation;
+    let [pest, friend] = [1, 2].map(|index| script.link(index));
+    script.clear();
+
+    script.control(Control::RemoveAndReplaceInvitation(player(1)));
+    script.pass(SECOND);
+
+    let new = script.snapshot().invitation;
+    let has_new_code = |message: &Message| matches!(message, Message::Delta(Delta { stage: Some(stage), .. }) if stage.invite_codes.present() == new.code);
+    assert_ne!(new, old);
+    assert!(script.sent(friend).iter().any(has_new_code));
+    assert!(!script.sent(pest).iter().any(has_new_code));
+}
+
+#[test]
+fn the_link_is_not_replaced_before_the_removal_is_signed() {
+    let mut script = Script::host(2);
+    let old = script.snapshot().invitation;
+    script.signs = false;
+
+    script.control(Control::RemoveAndReplaceInvitation(player(1)));
+    script.pass(SECOND);
+
+    assert_eq!(script.snapshot().invitation, old);
 }
