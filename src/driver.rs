@@ -136,6 +136,11 @@ impl Driver {
         self.act(Action::NewcomerWaits(waits));
     }
 
+    /// Tells the session whether this player has the menu or a question open.
+    pub(crate) fn set_deciding(&self, is_deciding: bool) {
+        self.act(Action::Deciding(is_deciding));
+    }
+
     /// Passes an action to the session.
     fn act(&self, action: Action) {
         self.enqueue(Queued::Action(action));

@@ -35,6 +35,7 @@ mod window_state;
 use std::rc::Rc;
 
 use game::{Control, GameEvent, GameProfile};
+use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::profile::Profile;
@@ -50,7 +51,7 @@ use self::playing::Playing;
 use self::reception::{Knock, Reception};
 use self::window_state::WindowState;
 use crate::browser::focus::PageFocus;
-use crate::browser::{self, address};
+use crate::browser::{self, address, sheets};
 use crate::components::Preference;
 use crate::driver;
 use crate::input::cooldown::Cooldown;
@@ -107,6 +108,8 @@ pub(crate) enum Msg {
     /// The DOM has lagged behind the canvas for [`MAX_RENDER_DELAY_MS`], and must be rendered now.
     DeferredRenderDue,
     HushTimeout,
+    /// A sheet may have opened or closed.
+    SheetsChanged,
     Event(Layer, GameEvent),
     /// The player has used a control.
     Control(Control),
@@ -134,6 +137,7 @@ pub(crate) struct GamePage {
     page_focus: PageFocus,
     /// The timer for [`Msg::DeferredRenderDue`]. Set while the DOM lags behind the canvas.
     deferred_render: Option<Timeout>,
+    _sheets: [EventListener; 2],
 }
 
 impl Component for GamePage {
@@ -151,6 +155,7 @@ impl Component for GamePage {
         let confirmation = if is_display { None } else { Some(Confirmation::new(on_back)) };
         let cooldown = if is_display { None } else { Some(Cooldown::new()) };
 
+        let on_sheets = scope.callback(|()| Msg::SheetsChanged);
         let mut page = Self {
             cooldown,
             window_state: WindowState::new(&scope.callback(Msg::WindowState)),
@@ -161,6 +166,7 @@ impl Component for GamePage {
             confirmation,
             page_focus: PageFocus::default(),
             deferred_render: None,
+            _sheets: sheets::listen(move || on_sheets.emit(())),
         };
         page.update_input_guards();
         page
@@ -195,6 +201,8 @@ impl Component for GamePage {
         let knocker_name = knock.as_ref().map(|knock| knock.name.as_str());
         self.page_focus.after_drawing(page);
         browser::set_title(&text::title(words, snapshot, knocker_name));
+        // A menu that goes away with its page sends no event.
+        self.report_deciding();
     }
 
     fn destroy(&mut self, ctx: &Context<Self>) {
@@ -214,6 +222,10 @@ impl GamePage {
         match msg {
             Msg::View(layer, new_view) => return self.handle_view(ctx, layer, &new_view),
             Msg::DeferredRenderDue => self.deferred_render = None,
+            Msg::SheetsChanged => {
+                self.report_deciding();
+                return false;
+            }
             Msg::HushTimeout => self.hush.handle_timeout(),
             Msg::Event(layer, event) => {
                 let Some(playing) = self.layers.playing_mut(layer) else { return false };
@@ -287,6 +299,13 @@ impl GamePage {
             must_draw = true;
         }
         must_draw
+    }
+
+    fn report_deciding(&mut self) {
+        let has_question = self.confirmation.as_ref().and_then(Confirmation::unconfirmed).is_some();
+        if let Some(playing) = self.layers.playing_mut(Layer::Game) {
+            playing.set_deciding(has_question || sheets::is_menu_open());
+        }
     }
 
     /// The knock to ask the host about now. A practice in front of the lobby does not delay the question.

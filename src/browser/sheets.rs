@@ -12,6 +12,10 @@ pub(crate) fn topmost_open_sheet() -> Option<Element> {
     Some(sheets.item(sheets.length().checked_sub(1)?)?.unchecked_into())
 }
 
+pub(crate) fn is_menu_open() -> bool {
+    matches!(browser::document().query_selector(".menu dialog[open]"), Ok(Some(_)))
+}
+
 /// Calls `on_change` when a sheet may have opened or closed, until the listeners are dropped.
 pub(crate) fn listen(on_change: impl Fn() + Clone + 'static) -> [EventListener; 2] {
     // A sheet takes the focus when it opens. Its event `close` does not bubble.

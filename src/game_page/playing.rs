@@ -37,6 +37,8 @@ pub(super) struct Playing {
     shown: Shown,
     records: Records,
     hosted_lobby: Option<HostedLobby>,
+    /// Whether the session was last told that the menu or a question is open.
+    is_deciding: bool,
     /// Tells other tabs of this player. A display has no player, and a practice exists in this tab only.
     other_tabs: Option<(TabResponder, Parking)>,
     _cue_listener: EventListener,
@@ -86,6 +88,7 @@ impl Playing {
             shown: Shown::new(mode),
             records: Records::default(),
             hosted_lobby: None,
+            is_deciding: false,
             other_tabs,
             _cue_listener,
         })
@@ -252,6 +255,14 @@ impl Playing {
         let skips_podium =
             self.shown.snapshot().is_some_and(|it| view_model::skips_podium(&control, it));
         self.driver.control(if skips_podium { Control::ToLobby } else { control });
+    }
+
+    /// Tells the session when the menu or a question opens, and when none is left, so that a result can wait.
+    pub(super) fn set_deciding(&mut self, is_deciding: bool) {
+        if is_deciding != self.is_deciding {
+            self.is_deciding = is_deciding;
+            self.driver.set_deciding(is_deciding);
+        }
     }
 
     /// Gives the lobby the settings that this person last chose as a host.

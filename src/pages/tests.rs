@@ -140,6 +140,7 @@ fn snapshot(phase: Phase) -> Snapshot {
         pressed: game::rules::Tally::default(),
         start: StartGate::Ready,
         next_in: None,
+        awaits_host: false,
         starts_late: false,
         wins: vec![],
         admission: None,

@@ -21,7 +21,15 @@ pub(super) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<Str
     if view_model::is_between_matches(snapshot) && snapshot.next_in.is_none() {
         return Some(status_before_match(words, snapshot));
     }
-    status_of_pause(words, snapshot)
+    let status = status_of_pause(words, snapshot)?;
+    let other_host = snapshot.players.iter().find(|player| player.host && player.id != snapshot.me);
+    match (other_host, snapshot.next_in) {
+        (Some(host), Some(left)) if snapshot.awaits_host => {
+            let reason = fill(words.waiting_for_decision(), &[&super::name(words, snapshot, host)]);
+            Some(format!("{reason}. {}", next_in(words, left, &snapshot.phase)))
+        }
+        _ => Some(status),
+    }
 }
 
 /// Tells the guests who starts the match, and the host who is ready.
@@ -171,6 +179,21 @@ mod tests {
             game.next_in = Some(Duration::from_secs(8));
             assert_eq!(status(&game, 1), "The match starts in 8 s (2 of 3 ready)");
         }
+    }
+
+    #[test]
+    fn a_result_that_waits_for_the_host_tells_the_guests_why() {
+        let mut game = snapshot(&[("Ana", 0), ("Ben", 0)]);
+        game.phase = Phase::Result { winners: Vec::new(), last: true };
+        game.next_in = Some(Duration::from_secs(35));
+        game.awaits_host = true;
+        let status = |me| {
+            let game = Snapshot { me: PlayerId::from_random(me), ..game.clone() };
+            waiting_in_pause(&Words::english(), &game).unwrap()
+        };
+
+        assert_eq!(status(0), "Podium in 35 s");
+        assert_eq!(status(1), "Ana is deciding something. Podium in 35 s");
     }
 
     #[test]

@@ -693,6 +693,8 @@ catalogue_with_groups! {
         waiting_for_you: "Only you are missing",
         /// Tells the guests who starts the match.
         waiting_for_start: "Waiting for {0} to start",
+        /// The host 0 has the menu or a question open.
+        waiting_for_decision: "{0} is deciding something",
         /// The same if 0 is a stand-in.
         can_start: "{0} can start",
         /// For the host, whose other friends may still be on their way.

@@ -23,6 +23,9 @@ pub enum Action {
     /// A newcomer has begun to wait for this host's answer (`true`), or nobody waits any more. The next round waits
     /// [a while](crate::limits::ANSWER_TIME) for the answer.
     NewcomerWaits(bool),
+    /// This player has opened the menu or a question (`true`), or has none open any more. The result that such a player
+    /// hosts waits [a while](crate::limits::DECISION_TIME) for the decision, also after the last round.
+    Deciding(bool),
 }
 
 /// One of the two keys that count.

@@ -110,6 +110,13 @@ pub const ANSWER_TIME: Duration = Duration::from_secs(30);
 /// How long a result goes on after that answer, so that the newcomer can connect.
 pub(crate) const ARRIVAL_TIME: Duration = Duration::from_secs(8);
 
+/// How much longer a result lasts at most while its host has the menu or a question open. That is time to remove a
+/// player. A host who has walked away from the menu must not hold up the match for good.
+pub const DECISION_TIME: Duration = Duration::from_secs(30);
+
+/// How long a result goes on at least after the host has closed the menu, so that nobody is surprised by its end.
+pub(crate) const AFTER_DECISION: Duration = Duration::from_secs(3);
+
 /// How far ahead the deadline of a pause can be at most: the longest pause, and the margin of
 /// [`START_AHEAD`].
 pub const DEADLINE_AHEAD: Duration = Duration::from_secs(60 + 30);

@@ -140,6 +140,8 @@ pub struct Report {
     /// The lobby of the next match, and the players who have lost their connection without
     /// choosing to leave. `None` if nobody is away.
     pub away: Option<(RoundId, Vec<PlayerId>)>,
+    /// Whether the pause waits for a decision of the host, who has the menu or a question open.
+    pub awaits_host: bool,
 }
 
 impl From<peer::Message> for Message {

@@ -65,6 +65,8 @@ pub struct Snapshot {
     /// In a pause (the lobby, a result, the podium), the time until it ends by itself, in
     /// whole seconds. `None` if it waits for somebody.
     pub next_in: Option<Duration>,
+    /// Whether a result waits for a decision of the host, who has the menu or a question open.
+    pub awaits_host: bool,
     /// Whether this player's presses do not count yet, or will not when the countdown ends, because it leads
     /// and [starts late](Self::late_start).
     pub starts_late: bool,

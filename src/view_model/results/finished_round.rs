@@ -155,6 +155,7 @@ fn result(
         pressed: Tally::default(),
         start: StartGate::Ready,
         next_in: None,
+        awaits_host: false,
         starts_late: false,
         wins: Vec::new(),
         admission: None,

@@ -215,6 +215,7 @@ pub(crate) mod tests {
             pressed: Tally::default(),
             start: StartGate::Ready,
             next_in: None,
+            awaits_host: false,
             starts_late: false,
             wins: Vec::new(),
             admission: None,

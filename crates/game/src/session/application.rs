@@ -186,6 +186,7 @@ impl Application for Game {
                 .map(|present| self.rounds.is_ready(present.player, state))
                 .collect(),
             away: self.away_report(room),
+            awaits_host: self.rounds.awaits_host(state),
             players,
         };
         Message::Presence(report).send(link, room.outbox());

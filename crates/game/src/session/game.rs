@@ -62,6 +62,7 @@ impl Game {
             }
             Action::Control(control) => self.handle_control(room, control),
             Action::NewcomerWaits(waits) => self.rounds.set_newcomer_waits(waits),
+            Action::Deciding(is_deciding) => self.rounds.set_deciding(is_deciding),
         }
     }
 

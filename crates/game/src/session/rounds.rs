@@ -6,7 +6,6 @@ mod corrections;
 mod finality;
 mod gaps;
 mod gestures;
-mod knocks;
 mod log;
 mod meeting;
 mod pauses;
@@ -15,6 +14,7 @@ mod sealing;
 pub(super) mod stages;
 #[cfg(test)]
 mod tests;
+mod waits;
 mod writers;
 
 use alloc::boxed::Box;

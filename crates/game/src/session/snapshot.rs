@@ -56,6 +56,7 @@ impl View<'_> {
             pressed: self.own_match_presses(&phase, &result),
             start: stages::start_gate(self.state(), self.presence(), self.room.role.is_host()),
             next_in: record.and_then(|record| self.pause_time_left(record)),
+            awaits_host: self.rounds.awaits_host(self.state()),
             starts_late: record.is_some_and(|record| self.starts_late(record, &result, &phase)),
             wins: record.map(|record| stages::wins(record, &result)).unwrap_or_default(),
             admission: record.and_then(|record| record.admission),

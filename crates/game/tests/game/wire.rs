@@ -93,6 +93,7 @@ fn golden() -> Vec<(Message, String)> {
         pause: Some(ROUND),
         ready: vec![true],
         away: Some((ROUND, vec![PLAYER])),
+        awaits_host: true,
     };
     vec![
         (Message::Delta(delta()), format!("00 {whole}")),
@@ -111,7 +112,7 @@ fn golden() -> Vec<(Message, String)> {
             format!("05 abcd 01 0702c801{counted}"),
         ),
         (broadcast(vec![live_count(3)]), "06 abcd 00 01 870602c801".into()),
-        (Message::Presence(report), format!("07 010102 0101 01 0102 01{P}")),
+        (Message::Presence(report), format!("07 010102 0101 01 0102 01{P} 01")),
         (Message::Vote { pause: ROUND, vote: Vote::Hold }, "08 010202".into()),
         (Message::Gesture(warm_up()), "09 0002c801".into()),
         (Message::Gestures(vec![(PLAYER, react())]), format!("0a 01{P}0105")),

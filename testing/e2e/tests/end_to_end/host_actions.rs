@@ -171,8 +171,39 @@ fn a_host_who_reads_a_sheet_sees_the_countdown_and_can_stop_it() -> Result<()> {
         ben.wait_for_text("0 of 2 ready").await?;
         until_page(ana, &format!("!{IN_SHEET} && document.querySelector('dialog[open]')")).await?;
 
-        // A host who has walked away from an open sheet holds nobody up.
+        // A host who has walked away from an open sheet holds nobody up for long.
         ben.browser().click(Role::Button, "Ready").await?;
         wait_for_round(players).await
+    })
+}
+
+#[test]
+fn the_podium_waits_while_the_host_removes_the_winner_of_the_last_round() -> Result<()> {
+    const SECONDS_LEFT: &str =
+        "+document.querySelector('.waiting').innerText.match(/Podium in (\\d+)/)?.[1]";
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let [ben, pest] = testbed.players(["Ben", "Pest"]).await?;
+        let players @ [ana, ben, pest] = &[ana, ben, pest];
+        gather_in_lobby(players).await?;
+        ana.lobby().await?.choose(1, round_length::FEW_PRESSES).await?;
+        ana.lobby().await?.choose_more("8 s").await?;
+        ana.inspect("2-lobby-of-three").await?;
+        ana.lobby().await?.start().await?;
+        wait_for_round(players).await?;
+        pest.press_alternately(3).await?;
+        ben.press_alternately(1).await?;
+        ana.result().await?;
+
+        ana.browser().open_menu().await?;
+        ben.wait_for_text("Ana is deciding something").await?;
+        until_page(ben, &format!("{SECONDS_LEFT} > 8")).await?;
+        ana.browser().click(Role::Button, "Manage Pest").await?;
+        ana.browser().click(Role::Button, "Remove").await?;
+        ana.browser().click(Role::Button, "Remove and replace the link").await?;
+        ana.browser().close_sheets().await?;
+
+        ben.wait_for_announcement("The game has a new link").await?;
+        ben.podium().await?.wait_for_heading("Ben wins the match").await
     })
 }

@@ -163,6 +163,7 @@ fn input_or_action(choices: &mut Choices, now: Instant) -> Queued<Action> {
 
 fn action(choices: &mut Choices, now: Instant) -> Action {
     match choices.below(7) {
+        0 if choices.below(2) == 0 => Action::Deciding(choices.below(2) == 0),
         0 => Action::NewcomerWaits(choices.below(2) == 0),
         1..=4 => {
             let direction = if choices.below(2) == 0 { Direction::Left } else { Direction::Right };

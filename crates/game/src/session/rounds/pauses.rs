@@ -13,7 +13,7 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::calls::may_call_automatically;
-use super::knocks::KnockWait;
+use super::waits::Waits;
 use super::{Context, Event, Rounds, stages};
 use crate::limits;
 use crate::message::{Message, Report, Vote};
@@ -33,7 +33,9 @@ pub(super) struct Votes {
     ready: Vec<PlayerId>,
     /// The last pause that a player has put on hold, so that it does not end automatically.
     pause_on_hold: Option<RoundId>,
-    knock_wait: KnockWait,
+    waits: Waits,
+    /// The last pause that was reported to wait for a decision of its host, until that decision is made.
+    pause_awaiting_host: Option<RoundId>,
     /// Whether a lobby or a podium that this player hosts ends only by hand.
     requires_start: bool,
     /// How many votes this player may still send.
@@ -47,7 +49,8 @@ impl Votes {
             pause: None,
             ready: Vec::new(),
             pause_on_hold: None,
-            knock_wait: KnockWait::default(),
+            waits: Waits::default(),
+            pause_awaiting_host: None,
             requires_start: false,
             rate_limit,
         }
@@ -85,13 +88,17 @@ enum Step {
     /// The deadline has passed while nobody was there to play with, or the host was lost. The players that are
     /// there now get some more time.
     Postpone,
-    /// The deadline follows the wait for a newcomer.
-    MoveDeadline(RoomTime),
+    /// The deadline follows a [wait](super::waits).
+    MoveDeadline { from: RoomTime, to: RoomTime },
 }
 
 impl Rounds {
     pub(crate) const fn set_newcomer_waits(&mut self, newcomer_waits: bool) {
-        self.votes.knock_wait.set_newcomer_waits(newcomer_waits);
+        self.votes.waits.set_newcomer_waits(newcomer_waits);
+    }
+
+    pub(crate) const fn set_deciding(&mut self, is_deciding: bool) {
+        self.votes.waits.set_deciding(is_deciding);
     }
 
     pub(crate) const fn require_start(&mut self) {
@@ -142,8 +149,7 @@ impl Rounds {
 
         let has_changed = self.votes.count(pause, player, vote);
         if has_changed {
-            let must_batch_reports = context.presence().players().len() > limits::PROMPT_REPORTS;
-            events.push(if must_batch_reports { Event::VotedInCrowd } else { Event::Voted });
+            events.push(report_event(context));
         }
         events
     }
@@ -164,6 +170,7 @@ impl Rounds {
     pub(crate) fn receive_votes(&mut self, report: &Report) {
         let votes = report.players.iter().zip(&report.ready);
         self.votes.pause = report.pause;
+        self.votes.pause_awaiting_host = report.pause.filter(|_| report.awaits_host);
         self.votes.ready =
             votes.filter(|&(_, &is_ready)| is_ready).map(|(present, _)| present.player).collect();
     }
@@ -172,6 +179,12 @@ impl Rounds {
     pub(crate) fn is_ready(&self, player: PlayerId, state: &GameState) -> bool {
         let pause = state.stage().and_then(StageRecord::pause_id);
         pause.is_some() && self.votes.pause == pause && self.votes.ready.contains(&player)
+    }
+
+    /// Whether the current pause waits for a decision of its host.
+    pub(crate) fn awaits_host(&self, state: &GameState) -> bool {
+        let pause = state.stage().and_then(StageRecord::pause_id);
+        pause.is_some() && self.votes.pause_awaiting_host == pause
     }
 
     /// Whether somebody has asked that the current pause should not end by itself.
@@ -198,9 +211,14 @@ impl Rounds {
         if !context.role.is_host() {
             return None;
         }
-        self.votes.knock_wait.follow(record, now);
-        if let Some(until) = self.votes.knock_wait.until(now) {
+        self.votes.waits.follow(record, now);
+        if let Some(until) = self.votes.waits.newcomer_until(now) {
             out.wake_at(context.clock.local(until));
+        }
+        let awaits_host = self.votes.waits.awaits_host(now);
+        if awaits_host != self.awaits_host(context.state()) {
+            self.votes.pause_awaiting_host = record.pause_id().filter(|_| awaits_host);
+            return Some(report_event(context));
         }
 
         let may_call = may_call_automatically(context, out);
@@ -215,7 +233,10 @@ impl Rounds {
             Step::SetDeadline => Some(now + limits::HOST_TIMEOUT),
             Step::ClearDeadline => None,
             Step::Postpone => Some(now + limits::POSTPONED),
-            Step::MoveDeadline(deadline) => Some(deadline),
+            Step::MoveDeadline { from, to } => {
+                self.votes.waits.record_move(from, to);
+                Some(to)
+            }
         };
         self.call(StageRecord { next_at, ..record.clone() }, context)
     }
@@ -233,14 +254,17 @@ impl Rounds {
         let mut not_ready = players.clone();
         not_ready.retain(|&player| !self.is_ready(player, context.state()));
         let now = context.room_time();
-        let knock_wait = &self.votes.knock_wait;
-        if not_ready.is_empty() && !players.is_empty() && knock_wait.until(now).is_none() {
+        let waits = &self.votes.waits;
+        let all_are_ready = not_ready.is_empty() && !players.is_empty();
+        if all_are_ready && waits.newcomer_until(now).is_none() && !waits.is_menu_open() {
             return Some(Step::End);
         }
 
         let has_opponents = stages::has_opponents(context.state(), context.presence(), record);
         // A pause has a deadline for one of two reasons: everybody but the host is ready, or the settings ask for one.
-        let awaits_only_idle_host = has_opponents && not_ready == [context.me()];
+        // A host who only watches has no vote, but is not ready while its menu is open.
+        let awaits_only_idle_host = (has_opponents && not_ready == [context.me()])
+            || (all_are_ready && waits.is_menu_open());
         let settings_need_deadline =
             begins_with_deadline(record) && !self.is_pause_on_hold(context.state());
         match record.next_at {
@@ -250,8 +274,8 @@ impl Rounds {
             Some(_) if !awaits_only_idle_host && !settings_need_deadline => {
                 Some(Step::ClearDeadline)
             }
-            Some(deadline) if let Some(better) = knock_wait.better_deadline(deadline, now) => {
-                Some(Step::MoveDeadline(better))
+            Some(from) if let Some(to) = waits.better_deadline(from, now) => {
+                Some(Step::MoveDeadline { from, to })
             }
             // The deadline passed a while ago, when there was no host or no opponent. The players who are here now get
             // time to prepare.
@@ -261,6 +285,12 @@ impl Rounds {
             Some(deadline) => (deadline <= now).then_some(Step::End),
         }
     }
+}
+
+/// The event by which the guests get a new report of the pause.
+fn report_event(context: &Context) -> Event {
+    let must_batch_reports = context.presence().players().len() > limits::PROMPT_REPORTS;
+    if must_batch_reports { Event::VotedInCrowd } else { Event::Voted }
 }
 
 /// Whether a pause has a deadline from its beginning, until somebody holds it. Only the pause after a

@@ -6,7 +6,7 @@ use seesaw_protocol::profile::{Participation, Profile};
 use seesaw_protocol::time::RoomTime;
 use seesaw_room::count;
 
-use super::{NEXT_MATCH, Play, ROUND, SECOND, Script, calling, hello, record, term};
+use super::{NEXT_MATCH, Play, ROUND, SECOND, Script, calling, hello, player, record, term};
 use crate::message::{Message, Vote};
 use crate::session::rounds::Event;
 use crate::settings::Settings;
@@ -122,6 +122,119 @@ fn the_host_can_go_on_without_answering_a_knock() {
     script.control(Control::Next);
 
     assert_eq!(script.snapshot().round, 2);
+}
+
+/// A host at the result of a match of so many rounds, who has just opened the menu.
+fn in_menu(rounds: u8) -> Script {
+    let mut script = Script::host(2);
+    script.control(Control::Settings(Settings::default().with_rounds(rounds)));
+    play_round(&mut script, Control::Start);
+    script.clear();
+    script.act(Action::Deciding(true));
+    script
+}
+
+fn is_at_first_result(script: &Script) -> bool {
+    let snapshot = script.snapshot();
+    snapshot.round == 1 && matches!(snapshot.phase, Phase::Result { .. })
+}
+
+#[test]
+fn the_podium_does_not_come_while_the_host_removes_a_player() {
+    let mut script = in_menu(1);
+    ready(&mut script, 1);
+    script.pass(25 * SECOND);
+    assert!(is_at_first_result(&script));
+
+    script.control(Control::Remove(player(1)));
+    script.act(Action::Deciding(false));
+    script.pass(limits::AFTER_DECISION);
+
+    let record = script.session.state().stage().unwrap();
+    assert_eq!(record.stage, PODIUM);
+    assert_eq!(record.excluded, [player(1)]);
+}
+
+#[test]
+fn a_glance_at_the_menu_leaves_the_deadline_as_it_was() {
+    let mut script = Script::host(2);
+    play_round(&mut script, Control::Start);
+    let usual = deadline(&script);
+
+    script.act(Action::Deciding(true));
+    script.pass(SECOND);
+    script.act(Action::Deciding(false));
+
+    assert_eq!(deadline(&script), usual);
+}
+
+#[test]
+fn no_use_of_the_menu_delays_a_result_beyond_its_limit() {
+    for seed in 0..50 {
+        let mut random = fastrand::Rng::with_seed(seed);
+        let mut script = Script::host(2);
+        play_round(&mut script, Control::Start);
+        let usual = deadline(&script).unwrap();
+        let limit = usual + limits::DECISION_TIME;
+
+        while script.session.room_time(script.now) < limit {
+            // With seed 0 the host has walked away from the open menu.
+            script.act(Action::Deciding(seed == 0 || random.u8(..4) > 0));
+            let is_early = script.session.room_time(script.now) < usual;
+            assert!(is_at_first_result(&script) || !is_early, "seed {seed}");
+            script.pass(SECOND);
+        }
+
+        assert_eq!(script.snapshot().round, 2, "seed {seed}");
+    }
+}
+
+#[test]
+fn ready_players_wait_a_while_for_the_menu_of_a_host_without_a_vote() {
+    let mut script = Script::host(2);
+    script.control(Control::Settings(Settings::default().with_pause_secs(None)));
+    play_round(&mut script, Control::Start);
+    script.act(Action::Deciding(true));
+
+    ready(&mut script, 1);
+    script.control(Control::Ready(true));
+
+    script.pass(limits::DECISION_TIME);
+    assert!(is_at_first_result(&script));
+    script.pass(limits::HOST_TIMEOUT);
+    assert_eq!(script.snapshot().round, 2);
+}
+
+#[test]
+fn the_menu_never_moves_the_longest_pause_to_where_guests_would_refuse_it() {
+    let mut script = Script::host(2);
+    script.control(Control::Settings(Settings::default().with_pause_secs(Some(60))));
+    play_round(&mut script, Control::Start);
+    let usual = deadline(&script).unwrap();
+
+    script.act(Action::Deciding(true));
+
+    assert_eq!(deadline(&script), Some(usual));
+    script.pass(40 * SECOND);
+    assert_eq!(deadline(&script), Some(usual + limits::DECISION_TIME));
+}
+
+#[test]
+fn the_guests_are_told_that_a_result_waits_for_the_host() {
+    let mut host = in_menu(3);
+    let last_report = |host: &Script| {
+        let mut sent = host.sent(host.link(1)).into_iter();
+        sent.rfind(|message| matches!(message, Message::Presence(_))).unwrap()
+    };
+    let mut guest = Script::guest(1, 2);
+    guest.skip_to(ROUND, Stage::Result);
+
+    guest.receive(guest.link(0), last_report(&host));
+    assert!(guest.snapshot().awaits_host);
+
+    host.act(Action::Deciding(false));
+    guest.receive(guest.link(0), last_report(&host));
+    assert!(!guest.snapshot().awaits_host);
 }
 
 #[test]
