@@ -77,6 +77,9 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
             <div class="actions">
                 <p class="hint">{ text::matches_won(words, snapshot) }</p>
                 <Waiting {snapshot} />
+                if offers_party(snapshot) {
+                    { rules_sentence(words, snapshot) }
+                }
                 <div class="rules-row">
                     { rules(words, snapshot, on_control) }
                     { team(words, snapshot, on_control).unwrap_or_default() }
@@ -116,17 +119,26 @@ fn warm_up(words: &Words, keys: Keys, snapshot: &Snapshot, on_press: &Callback<P
     }
 }
 
+/// Whether the card of the Party rules takes the place of the sentence about the rules, which then stands above it.
+fn offers_party(snapshot: &Snapshot) -> bool {
+    snapshot.is_host() && view_model::waited_for(snapshot).count() >= PARTY_FROM
+}
+
+fn rules_sentence(words: &Words, snapshot: &Snapshot) -> Html {
+    html! { <p class="hint" aria-live="polite" aria-atomic="true">{ text::settings(words, snapshot.settings) }</p> }
+}
+
 /// A sentence about the rules, and for the host the ways to change them.
 fn rules(words: &Words, snapshot: &Rc<Snapshot>, on_control: &Callback<Control>) -> Html {
     let settings = snapshot.settings;
-    let sentence = html! { <p class="hint" aria-live="polite" aria-atomic="true">{ text::settings(words, settings) }</p> };
+    let sentence = rules_sentence(words, snapshot);
     if !snapshot.is_host() {
         return sentence;
     }
     let on_change = &on_control.reform(Control::Settings);
     html! {
         <>
-            if view_model::waited_for(snapshot).count() >= PARTY_FROM {
+            if offers_party(snapshot) {
                 { party_card(words, settings, on_change) }
             } else {
                 { sentence }

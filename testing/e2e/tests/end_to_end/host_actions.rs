@@ -188,6 +188,7 @@ fn the_podium_waits_while_the_host_removes_the_winner_of_the_last_round() -> Res
         gather_in_lobby(players).await?;
         ana.lobby().await?.choose(1, round_length::FEW_PRESSES).await?;
         ana.lobby().await?.choose_more("8 s").await?;
+        ana.wait_for_text("1 round of").await?;
         ana.inspect("2-lobby-of-three").await?;
         ana.lobby().await?.start().await?;
         wait_for_round(players).await?;
