@@ -59,6 +59,9 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
                     if snapshot.away.host.is_none() {
                         { party_offer(words, snapshot, on_control).unwrap_or_default() }
                     }
+                    if snapshot.deals_anew {
+                        <p class="hint">{ words.deals_anew() }</p>
+                    }
                     <Waiting {snapshot} />
                     if view_model::guests(snapshot).count() > 1 {
                         <div class="who-is-ready" aria-live="polite" aria-atomic="true">{ text::who_is_ready(words, snapshot) }</div>

@@ -141,6 +141,7 @@ fn snapshot(phase: Phase) -> Snapshot {
         start: StartGate::Ready,
         next_in: None,
         awaits_host: false,
+        deals_anew: false,
         starts_late: false,
         wins: vec![],
         admission: None,

@@ -810,6 +810,8 @@ catalogue_with_groups! {
         /// Says why a player can't change the team.
         team_needs_you: "Your team would have no player left. You can change when somebody else has joined it.",
         team_rule: "The team with the better average score wins.",
+        /// On the podium.
+        deals_anew: "The next match has new teams.",
         /// The names of the teams. They must not sound like the keys.
         teams {
             left_team_name: "Team Fox",

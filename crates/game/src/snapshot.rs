@@ -73,6 +73,8 @@ pub struct Snapshot {
     /// How many matches of the game each player has won, in descending order. On the podium this includes the finished
     /// match.
     pub wins: Vec<(PlayerId, u8)>,
+    /// On the podium, whether another match with the same settings would move a player to the other team.
+    pub deals_anew: bool,
     /// Which newcomers get in; `None` until a host has chosen.
     pub admission: Option<Admission>,
     /// The teams, in the order of [`Team::ALL`]; `None` in a match without teams. They are those of

@@ -73,8 +73,8 @@ pub struct StageRecord {
     pub invite_codes: InviteCodes,
     /// When the pause ends by itself; `None` for a round, and for a pause that waits for people.
     pub next_at: Option<RoomTime>,
-    /// The team of each player who has played in this match, if the match has teams. In a lobby: the teams proposed
-    /// from the last match's scores, listed from the strongest player to the weakest.
+    /// The team of each player who has played in this match, if the match has teams. In a lobby: the teams that the
+    /// players have there. These begin as a proposal from the last match's scores, from the strongest to the weakest.
     pub teams: Vec<(PlayerId, Team)>,
     /// The players who were called to a round of a match with teams, and had no presses at its result. Bit `n` stands
     /// for round `n`. They count as heads of their teams, whether they are connected or not.

@@ -156,6 +156,7 @@ fn result(
         start: StartGate::Ready,
         next_in: None,
         awaits_host: false,
+        deals_anew: false,
         starts_late: false,
         wins: Vec::new(),
         admission: None,

@@ -216,6 +216,7 @@ pub(crate) mod tests {
             start: StartGate::Ready,
             next_in: None,
             awaits_host: false,
+            deals_anew: false,
             starts_late: false,
             wins: Vec::new(),
             admission: None,

@@ -6,6 +6,7 @@ mod corrections;
 mod finality;
 mod gaps;
 mod gestures;
+mod lobby_teams;
 mod log;
 mod meeting;
 mod pauses;
@@ -236,7 +237,7 @@ impl Rounds {
         }
         match span {
             Some(span) => self.poll_round(span, context, out),
-            None => self.poll_pause(context, out),
+            None => self.record_teams(context, out).or_else(|| self.poll_pause(context, out)),
         }
     }
 

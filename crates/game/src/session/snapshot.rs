@@ -59,6 +59,8 @@ impl View<'_> {
             awaits_host: self.rounds.awaits_host(self.state()),
             starts_late: record.is_some_and(|record| self.starts_late(record, &result, &phase)),
             wins: record.map(|record| stages::wins(record, &result)).unwrap_or_default(),
+            deals_anew: record
+                .is_some_and(|record| stages::deals_anew(self.state(), self.presence(), record)),
             admission: record.and_then(|record| record.admission),
             teams: round.and_then(|round| team_snapshots(&phase, &round, &result, &teams)),
             players,

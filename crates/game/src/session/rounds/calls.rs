@@ -50,12 +50,13 @@ impl Rounds {
             }
             // Without anybody to play against, the next match waits in its lobby.
             (&Control::Rematch(settings), Stage::Podium { .. }) => {
-                stages::rematch(state, presence, settings, now)
-                    .or_else(|| Some(StageRecord { settings, ..stages::next_match(state)? }))
+                stages::rematch(state, presence, settings, now).or_else(|| {
+                    Some(StageRecord { settings, ..stages::next_match(state, presence)? })
+                })
             }
-            (Control::ToLobby, _) => stages::next_match(state),
+            (Control::ToLobby, _) => stages::next_match(state, presence),
             (Control::EndMatch, _) => stages::end_of_match(state),
-            (&Control::Settings(settings), _) => stages::lobby_with(state, settings),
+            (&Control::Settings(settings), _) => stages::lobby_with(state, presence, settings),
             (&Control::Admit(admission), _) if Some(admission) != current.admission => {
                 Some(StageRecord { admission: Some(admission), ..current.clone() })
             }

@@ -14,6 +14,7 @@ use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::profile::Profile;
 use seesaw_protocol::time::RoomTime;
 
+use super::lobby_teams;
 use crate::profile::GameProfile;
 use crate::result::MatchResult;
 use crate::settings::Settings;
@@ -166,12 +167,11 @@ pub(crate) fn assign_teams(
         return Vec::new();
     }
     if record.stage == Stage::Lobby {
-        return first_teams(state, &record.teams, roster);
+        return lobby_teams::of_roster(state, &record.teams, roster);
     }
 
     let scores = MatchResult::of(state);
-    let current_team =
-        |player| record.teams.iter().find(|&&(other, _)| other == player).map(|&(_, team)| team);
+    let current_team = |player| lobby_teams::team_of(&record.teams, player);
     let deal_entry = |&player: &PlayerId| {
         let wanted_team = current_team(player).or(chosen_team(state, player));
         (player, wanted_team, scores.standing(player).balanced)
@@ -188,40 +188,6 @@ pub(crate) fn assign_teams(
     // Absent players keep their teams. They come last, so the limit drops them first.
     teams.extend(record.teams.iter().filter(|(player, _)| !roster.contains(player)));
     teams.truncate(PLAYERS);
-    teams
-}
-
-/// The teams of a match's first round. The [`proposed_teams`] stand unless a player came or left; otherwise the players
-/// are dealt again. Only then do their choices apply, so that a choice moves nobody else.
-fn first_teams(
-    state: &GameState,
-    proposed: &[(PlayerId, Team)],
-    roster: &[PlayerId],
-) -> Vec<(PlayerId, Team)> {
-    let place_of = |player| proposed.iter().position(|&(other, _)| other == player);
-    let proposal_stands =
-        proposed.len() == roster.len() && roster.iter().all(|&player| place_of(player).is_some());
-    let dealt = if proposal_stands {
-        proposed.to_vec()
-    } else {
-        // In a lobby the last match's counts are gone, but the proposal lists the strongest player first.
-        let strength = |player| place_of(player).map_or(0, |place| (proposed.len() - place) as u64);
-        let entry = |&player: &PlayerId| (player, None, strength(player));
-        rules::deal(&roster.iter().map(entry).collect::<Vec<_>>())
-    };
-
-    let with_choice =
-        |&(player, team): &(PlayerId, Team)| (player, chosen_team(state, player).unwrap_or(team));
-    let mut teams: Vec<_> = dealt.iter().map(with_choice).collect();
-    for empty in Team::ALL {
-        let is_empty = teams.len() > 1 && teams.iter().all(|&(_, team)| team != empty);
-        if is_empty {
-            // The last player who has left that team must stay in it.
-            let last =
-                dealt.iter().rposition(|&(_, team)| team == empty).unwrap_or(teams.len() - 1);
-            teams[last].1 = empty;
-        }
-    }
     teams
 }
 
@@ -245,7 +211,7 @@ fn proposed_teams<'a>(
     teams
 }
 
-fn chosen_team(state: &GameState, player: PlayerId) -> Option<Team> {
+pub(super) fn chosen_team(state: &GameState, player: PlayerId) -> Option<Team> {
     state.profile(player)?.team()
 }
 
@@ -281,7 +247,7 @@ pub(super) fn end_of_match(state: &GameState) -> Option<StageRecord> {
 
 /// The lobby of a new match with the same players. `None` in a lobby, and while a round other than the first runs,
 /// because a match that has results ends with its podium.
-pub(super) fn next_match(state: &GameState) -> Option<StageRecord> {
+pub(super) fn next_match(state: &GameState, presence: &Presence) -> Option<StageRecord> {
     let record = state.stage()?;
     let can_end = match record.stage {
         Stage::Lobby => false,
@@ -293,10 +259,9 @@ pub(super) fn next_match(state: &GameState) -> Option<StageRecord> {
     }
     let round = RoundId { match_no: record.round.match_no.checked_add(1)?, round_no: 0 };
     let scores = MatchResult::of(state);
-    let pressed = scores.standings.iter().filter(|player| player.standing.presses > 0);
     Some(StageRecord {
         round,
-        teams: proposed_teams(state, &scores, pressed.map(|player| &player.id)),
+        teams: proposed_teams(state, &scores, present_players(state, presence).iter()),
         idle: Vec::new(),
         excluded: Vec::new(),
         wins: wins(record, &scores),
@@ -313,11 +278,21 @@ pub(super) fn rematch(
     settings: Settings,
     now: RoomTime,
 ) -> Option<StageRecord> {
-    // Nobody sees this lobby and could even the teams out, so the proposal is for those who are present now.
-    let teams =
-        proposed_teams(state, &MatchResult::of(state), present_players(state, presence).iter());
-    let lobby = StageRecord { settings, teams, ..next_match(state)? };
+    let lobby = StageRecord { settings, ..next_match(state, presence)? };
     next_round(state, presence, &lobby, now)
+}
+
+/// Whether a [`rematch`] with the same settings would put a player of the podium `record` into the other team.
+pub(crate) fn deals_anew(state: &GameState, presence: &Presence, record: &StageRecord) -> bool {
+    if !record.settings.teams() || !matches!(record.stage, Stage::Podium { .. }) {
+        return false;
+    }
+    let Some(lobby) = next_match(state, presence) else { return false };
+    let teams = assign_teams(state, &lobby, &present_players(state, presence));
+    let has_moved = |&(player, team): &(PlayerId, Team)| {
+        lobby_teams::team_of(&record.teams, player).is_some_and(|before| before != team)
+    };
+    teams.iter().any(has_moved)
 }
 
 /// How many matches each player has won, in descending order. On the podium, includes the finished match.
@@ -350,10 +325,19 @@ pub(crate) fn leads_alone(state: &GameState, scores: &MatchResult, player: Playe
 }
 
 /// The lobby with these settings and no deadline. `None` outside the lobby, or if the settings are unchanged.
-pub(super) fn lobby_with(state: &GameState, settings: Settings) -> Option<StageRecord> {
+pub(super) fn lobby_with(
+    state: &GameState,
+    presence: &Presence,
+    settings: Settings,
+) -> Option<StageRecord> {
     let record = state.stage()?;
     if record.stage != Stage::Lobby || record.settings == settings {
         return None;
     }
-    Some(StageRecord { settings, next_at: None, ..record.clone() })
+    let mut lobby = StageRecord { settings, next_at: None, ..record.clone() };
+    if settings.teams() && !record.settings.teams() {
+        lobby.teams =
+            lobby_teams::deal_anew(state, &record.teams, &present_players(state, presence));
+    }
+    Some(lobby)
 }

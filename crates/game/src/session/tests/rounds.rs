@@ -211,16 +211,6 @@ fn a_match_is_one_sided_from_a_quarter_between_teams_and_above_a_tenth_between_p
 }
 
 #[test]
-fn the_proposed_teams_stand_only_for_the_same_players() {
-    let Script { session, .. } = Script::guest(1, 4);
-    let mut lobby = one_team(Stage::Lobby);
-    lobby.teams.push((player(3), Team::Right));
-    lobby.teams.push((player(4), Team::Right));
-    let teams = stages::assign_teams(session.state(), &lobby, &[0, 1, 2, 3].map(player));
-    assert_eq!(count!(teams, (_, Team::Right)), 2);
-}
-
-#[test]
 fn a_player_may_have_reloaded_only_so_often_since_its_own_last_count() {
     let incarnation = limits::INCARNATION_JUMP + 2;
     for (index, is_let_in) in [(1, true), (2, false)] {
