@@ -32,12 +32,12 @@ pub(crate) struct Options {
     /// Write the tables of `crdt` into crates/crdt/BENCHMARKS.md; docs/PERFORMANCE.md quotes the others by hand
     #[arg(long)]
     record: bool,
-    /// The `dist` folder of another build, which `loading`, `frames`, `drawing`, `show`, `phone` and `players` measure
+    /// The `dist` folder of another build, which `loading`, `frames`, `show`, `phone` and `players` measure
     /// in turns with this one. If that build speaks another protocol, copy its `seesaw-bot` into the folder. For
     /// `library`, it is another build of `bench/library`
     #[arg(long, value_name = "FOLDER")]
     beside: Option<PathBuf>,
-    /// Let these six measure only the cases that have a goal, and each of them once
+    /// Let these five measure only the cases that have a goal, and each of them once
     #[arg(long)]
     brief: bool,
     /// Take each measurement this often, and keep the median of each figure
@@ -59,10 +59,6 @@ enum Measurement {
     Loading,
     /// The frame rate of a round on ordinary devices, and the frames with 2 to 100 players (7 minutes)
     Frames,
-    /// The cost of a round and the time from a key to the screens, beside pages without a game (3 minutes)
-    Drawing,
-    /// The same time while 2 and 4 players press as fast as they can (2 minutes)
-    Latency,
     /// The time from a click to the other screens in `examples/shared-counter`, beside bare pages (2 minutes)
     Example,
     /// A kept list of 10,000 rows beside Yjs: a tick, the opening, and the size after removals (4 minutes)
@@ -75,8 +71,6 @@ enum Measurement {
     Players,
     /// The server's work for games of bots that are all relayed (2 minutes)
     Relay,
-    /// The memory of a tab in which ten matches are played (2 minutes)
-    Memory,
     /// The traffic and the CPU time of the proofs of counts (1 minute)
     Proofs,
     /// The CRDTs beside other counters (7 minutes)
@@ -89,8 +83,6 @@ enum Measurement {
     Pages,
     /// The server's memory and disk for 10,000 kept rooms (1 minute)
     Rooms,
-    /// The signalling server under attack, and the delays of well-behaved clients (2 minutes)
-    Abuse,
     /// Whether the server leaks memory or open files when it repeats its daily work (8 minutes)
     Soak,
 }
@@ -132,7 +124,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
 impl Measurement {
     fn take(self, workspace: &Workspace, name: &str, options: &Options) -> Result<Vec<Table>> {
         let mut program = match self {
-            Self::Loading | Self::Latency | Self::Drawing => self.in_browsers(workspace, name)?,
+            Self::Loading => self.in_browsers(workspace, name)?,
             Self::Example => {
                 let dist = progress::step("the example", |step| {
                     example::build(step, workspace, example::SHARED_COUNTER)
@@ -151,12 +143,7 @@ impl Measurement {
                 }
                 program
             }
-            Self::Show
-            | Self::Phone
-            | Self::Frames
-            | Self::Players
-            | Self::Relay
-            | Self::Memory => {
+            Self::Show | Self::Phone | Self::Frames | Self::Players | Self::Relay => {
                 let mut program = self.in_browsers(workspace, name)?;
                 program.env("SEESAW_BOT", program::build(workspace, BOT, Build::Release)?);
                 program
@@ -180,16 +167,13 @@ impl Measurement {
                 let others = progress::step("Redis and NATS", counterparts::obtain_for_counter)?;
                 load::measurement(workspace, name, &others)?
             }
-            Self::Rooms | Self::Abuse | Self::Soak => load::measurement(workspace, name, &[])?,
+            Self::Rooms | Self::Soak => load::measurement(workspace, name, &[])?,
         };
         if matches!(self, Self::Frames) {
             let firefox = progress::step("Firefox", |step| Firefox::obtain(step, workspace))?;
             firefox.pass_to(&mut program);
         }
-        if matches!(
-            self,
-            Self::Loading | Self::Frames | Self::Drawing | Self::Show | Self::Phone | Self::Players
-        ) {
+        if matches!(self, Self::Loading | Self::Frames | Self::Show | Self::Phone | Self::Players) {
             if options.brief {
                 program.arg("--brief");
             }

@@ -11,44 +11,32 @@ use crate::honest::{Experience, Watch};
 use crate::report::{percentile_ms, print_table};
 use crate::server::Program;
 
-/// How hard to attack, and what the well-behaved clients must not feel.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Plan {
-    /// How long each attack lasts.
-    time: Duration,
-    /// The divisor of all numbers of connections, and of the server's limits for one address.
-    divisor: usize,
-    /// The longest 99th percentile of the pair's messages, in milliseconds.
-    bound_ms: f64,
-}
+/// How long each attack lasts.
+const TIME: Duration = Duration::from_millis(1_500);
 
-/// The attacks of `cargo xtask bench abuse`.
-pub(crate) const LONG: Plan = Plan { time: Duration::from_secs(5), divisor: 1, bound_ms: 250.0 };
-
-/// Those of the test command. The bound is longer because the machine may be busy.
-pub(crate) const SHORT: Plan =
-    Plan { time: Duration::from_millis(1_500), divisor: 10, bound_ms: 2_000.0 };
+/// The longest 99th percentile of the pair's messages, in milliseconds. It is long because the machine may be busy.
+const BOUND_MS: f64 = 2_000.0;
 
 /// Runs the attacks, and prints the table.
 ///
 /// # Errors
 /// The server can't be started, or it did not hold what it promises.
-pub(crate) async fn run(ours: PathBuf, plan: Plan) -> Result<()> {
+pub(crate) async fn run(ours: PathBuf) -> Result<()> {
     let options = vec![
         format!("--expire-timeout={}", EXPIRY.as_millis()),
-        format!("--address-clients={}", ADDRESS_CLIENTS / plan.divisor),
-        format!("--address-connections={}", ADDRESS_CONNECTIONS / plan.divisor),
+        format!("--address-clients={ADDRESS_CLIENTS}"),
+        format!("--address-connections={ADDRESS_CONNECTIONS}"),
     ];
     let program = Program::Ours { path: ours, options };
     let mut rows = Vec::new();
     let mut failures = Vec::new();
     for attack in Attack::ALL {
-        let (got, load, experience) = run_one(&program, plan, attack).await?;
+        let (got, load, experience) = run_one(&program, attack).await?;
         let got = got.unwrap_or_else(|error| {
             failures.push(format!("{}: {error:#}", attack.name()));
             format!("{error:#}")
         });
-        let complaints = complaints(&experience, plan.bound_ms);
+        let complaints = complaints(&experience);
         failures.extend(complaints.into_iter().map(|it| format!("{}: {it}", attack.name())));
         let newcomers = experience.newcomers.len();
         rows.push(json!([
@@ -75,14 +63,10 @@ pub(crate) async fn run(ours: PathBuf, plan: Plan) -> Result<()> {
 
 /// Runs one attack, and returns its yield, the server's use of the processor and the others'
 /// delays.
-async fn run_one(
-    program: &Program,
-    plan: Plan,
-    attack: Attack,
-) -> Result<(Result<String>, f64, Experience)> {
+async fn run_one(program: &Program, attack: Attack) -> Result<(Result<String>, f64, Experience)> {
     let server = program.start()?;
     let watch = Watch::start(server.address).await?;
-    let target = Target { address: server.address, time: plan.time, divisor: plan.divisor };
+    let target = Target { address: server.address, time: TIME };
     let started = Instant::now();
     let used = server.cpu_time()?;
     let got = attack.run(target).await;
@@ -93,11 +77,11 @@ async fn run_one(
     Ok((got, load, experience))
 }
 
-fn complaints(experience: &Experience, bound_ms: f64) -> Vec<String> {
+fn complaints(experience: &Experience) -> Vec<String> {
     let mut complaints = Vec::new();
     let p99_ms = percentile_ms(&experience.messages, 99);
-    if p99_ms > bound_ms {
-        complaints.push(format!("the pair's p99 is {p99_ms:.1} ms, more than {bound_ms} ms"));
+    if p99_ms > BOUND_MS {
+        complaints.push(format!("the pair's p99 is {p99_ms:.1} ms, more than {BOUND_MS} ms"));
     }
     if experience.lost > 0 {
         complaints.push(format!("{} messages of the pair were lost", experience.lost));

@@ -1,4 +1,4 @@
-//! The attacks of `cargo xtask bench abuse`. Each returns what it achieved, or an error if the server broke one of its
+//! The attacks of the test command's check. Each returns what it achieved, or an error if the server broke one of its
 //! promises.
 
 use std::net::{Ipv4Addr, SocketAddr};
@@ -25,18 +25,16 @@ const CONNECTING: usize = 64;
 /// How long the server keeps messages for absent peers. It is less than by default, to shorten the attacks.
 pub(crate) const EXPIRY: Duration = Duration::from_secs(1);
 
-/// The maximum number of clients and connections that one address may have. These are the server's defaults.
-pub(crate) const ADDRESS_CLIENTS: usize = 1_000;
-pub(crate) const ADDRESS_CONNECTIONS: usize = 2_000;
+/// The maximum number of clients and connections that one address may have: a tenth of the server's defaults.
+pub(crate) const ADDRESS_CLIENTS: usize = 100;
+pub(crate) const ADDRESS_CONNECTIONS: usize = 200;
 
-/// A server, and how hard to attack it.
+/// A server, and for how long to attack it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Target {
     pub(crate) address: SocketAddr,
     /// How long an attack lasts.
     pub(crate) time: Duration,
-    /// The divisor of all numbers of connections, and of the server's limits for one address.
-    pub(crate) divisor: usize,
 }
 
 /// An attack.
@@ -192,7 +190,7 @@ async fn flood(target: Target, frame: Vec<u8>, first: &[u8]) -> Result<String> {
 }
 
 async fn ids(target: Target) -> Result<String> {
-    let wanted = 5_000 / target.divisor;
+    let wanted = 500;
     let started = Instant::now();
     let register = move |number: usize| async move {
         Client::register(ATTACKER, target.address, &format!("id-{number}")).await
@@ -200,8 +198,7 @@ async fn ids(target: Target) -> Result<String> {
     let clients = open_many(wanted, register).await;
     sleep(target.time.saturating_sub(started.elapsed())).await;
     let got = clients.len();
-    let limit = ADDRESS_CLIENTS / target.divisor;
-    ensure!(got <= limit, "{got} ids, more than {limit}");
+    ensure!(got <= ADDRESS_CLIENTS, "{got} ids, more than {ADDRESS_CLIENTS}");
     Ok(format!("{got} of {wanted} ids"))
 }
 
@@ -225,7 +222,7 @@ async fn open_many<T: Send + 'static, F: Future<Output = Result<T>> + Send + 'st
 }
 
 async fn half_heads(target: Target, addresses: usize) -> Result<String> {
-    let wanted = 10_500 / target.divisor;
+    let wanted = 1_050;
     let started = Instant::now();
     let open = move |number: usize| async move {
         let host = u8::try_from(number % addresses)?;
@@ -240,7 +237,7 @@ async fn half_heads(target: Target, addresses: usize) -> Result<String> {
     // too many.
     Client::register(ADDRESS, target.address, "after-the-others").await?;
     let held = streams.iter().filter(|stream| is_open(stream)).count();
-    let limit = addresses * ADDRESS_CONNECTIONS / target.divisor;
+    let limit = addresses * ADDRESS_CONNECTIONS;
     ensure!(held <= limit, "{held} connections held, more than {limit}");
     Ok(format!("{held} of {wanted} connections held"))
 }

@@ -52,8 +52,6 @@ enum Command {
         #[arg(default_value = "")]
         filter: String,
     },
-    /// Attack our server
-    Abuse { ours: PathBuf },
     /// Check the memory of idle clients, and attack our server on a small scale
     Check { ours: PathBuf },
 }
@@ -71,9 +69,8 @@ async fn main() -> ExitCode {
         Command::Pages { ours, redis, nats } => pages::measure(&ours, &redis, &nats).await,
         Command::Rooms { ours } => rooms::measure(&ours).await,
         Command::Soak { ours, filter } => soak::run(&ours, &filter).await,
-        Command::Abuse { ours } => abuse::run(ours, abuse::LONG).await,
         Command::Check { ours } => match signalling::check_memory(&ours).await {
-            Ok(()) => abuse::run(ours, abuse::SHORT).await,
+            Ok(()) => abuse::run(ours).await,
             error => error,
         },
     };

@@ -320,12 +320,6 @@ impl Browser {
             value.with_context(|| format!("Chromium does not tell {name}"))
         })
     }
-
-    /// Collects garbage, so that [`metrics`](Self::metrics) counts what the page holds.
-    pub async fn collect_garbage(&self) -> Result<()> {
-        self.cdp()?.send_raw("HeapProfiler.collectGarbage", json!({})).await?;
-        Ok(())
-    }
 }
 
 /// The console.

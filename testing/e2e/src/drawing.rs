@@ -53,10 +53,6 @@ pub struct Work {
     pub processor: Duration,
     /// The time for which the page's thread was busy.
     pub page: Duration,
-    /// How often the page was laid out.
-    pub layouts: u64,
-    /// How often styles were computed.
-    pub styles: u64,
 }
 
 impl Work {
@@ -66,8 +62,6 @@ impl Work {
         Self {
             processor: self.processor.saturating_sub(earlier.processor),
             page: self.page.saturating_sub(earlier.page),
-            layouts: self.layouts.saturating_sub(earlier.layouts),
-            styles: self.styles.saturating_sub(earlier.styles),
         }
     }
 }
@@ -82,8 +76,6 @@ impl Player {
         Ok(Work {
             processor: cpu_time(self.browser().process_group())?,
             page: Duration::from_secs_f64(metric("TaskDuration")?),
-            layouts: whole(metric("LayoutCount")?),
-            styles: whole(metric("RecalcStyleCount")?),
         })
     }
 
@@ -134,11 +126,6 @@ fn ticks_in_group(status: &str, group: u32) -> Option<u32> {
     let user_ticks = number(11)?;
     let system_ticks = number(12)?;
     (process_group == group).then_some(user_ticks + system_ticks)
-}
-
-#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a small count")]
-fn whole(number: f64) -> u64 {
-    number as u64
 }
 
 #[cfg(test)]
