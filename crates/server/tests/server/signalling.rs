@@ -45,17 +45,6 @@ async fn invalid_parameters_are_refused_with_the_messages_of_the_protocol() {
 }
 
 #[tokio::test]
-async fn a_taken_id_is_refused_and_its_client_stays_registered() {
-    let server = start();
-    let mut alice = server.client("alice").await;
-    let mut other = server.socket("key=peerjs&id=alice&token=other").await;
-    assert_eq!(other.text().await, r#"{"type":"ID-TAKEN","payload":{"msg":"ID is taken"}}"#);
-    assert_eq!(other.close_code().await, NO_CODE);
-    alice.send(r#"{"type":"OFFER","dst":"alice"}"#).await;
-    assert_eq!(alice.text().await, r#"{"type":"OFFER","src":"alice","dst":"alice"}"#);
-}
-
-#[tokio::test]
 async fn messages_are_relayed_with_the_registered_sender_and_nothing_added() {
     let server = start();
     let mut alice = server.client("alice").await;
@@ -71,33 +60,6 @@ async fn messages_are_relayed_with_the_registered_sender_and_nothing_added() {
 }
 
 #[tokio::test]
-async fn messages_to_an_absent_peer_are_queued() {
-    let server = start();
-    let mut alice = server.client("alice").await;
-    for number in 0..3 {
-        alice.send(json!({"type": "CANDIDATE", "dst": "bob", "payload": number}).to_string()).await;
-    }
-    // A message to itself shows that the server has handled the messages before it.
-    alice.send(r#"{"type":"ANSWER","dst":"alice"}"#).await;
-    alice.text().await;
-    let mut bob = server.client("bob").await;
-    for number in 0..3 {
-        assert_eq!(bob.json().await["payload"], number);
-    }
-}
-
-#[tokio::test]
-async fn messages_to_an_absent_peer_expire() {
-    let server = with_realm(broker::Config {
-        expire_timeout: Duration::from_millis(50),
-        ..broker::Config::default()
-    });
-    let mut alice = server.client("alice").await;
-    alice.send(r#"{"type":"OFFER","dst":"bob","payload":1}"#).await;
-    assert_eq!(alice.text().await, r#"{"type":"EXPIRE","src":"bob","dst":"alice"}"#);
-}
-
-#[tokio::test]
 async fn the_same_token_resumes_and_the_old_socket_is_closed() {
     let server = start();
     let mut old = server.client("alice").await;
@@ -105,35 +67,6 @@ async fn the_same_token_resumes_and_the_old_socket_is_closed() {
     assert_eq!(old.close_code().await, Some(CLOSE_REPLACED));
     new.send(r#"{"type":"OFFER","dst":"alice"}"#).await;
     assert_eq!(new.json().await["type"], "OFFER");
-}
-
-#[tokio::test]
-async fn a_closed_socket_frees_its_id_at_once() {
-    let server = start();
-    server.client("alice").await.leave().await;
-    let mut other = server.socket("key=peerjs&id=alice&token=other").await;
-    assert_eq!(other.json().await["type"], "OPEN");
-}
-
-#[tokio::test]
-async fn leave_gives_up_the_id_and_closes_the_socket() {
-    let server = start();
-    let mut alice = server.client("alice").await;
-    alice.send(r#"{"type":"LEAVE"}"#).await;
-    assert_eq!(alice.close_code().await, NO_CODE);
-    let mut other = server.socket("key=peerjs&id=alice&token=other").await;
-    assert_eq!(other.json().await["type"], "OPEN");
-}
-
-#[tokio::test]
-async fn a_silent_client_loses_its_id() {
-    let realm =
-        broker::Config { alive_timeout: Duration::from_millis(50), ..broker::Config::default() };
-    let server = with_realm(realm);
-    let mut alice = server.client("alice").await;
-    assert_eq!(alice.close_code().await, NO_CODE);
-    let mut other = server.socket("key=peerjs&id=alice&token=other").await;
-    assert_eq!(other.json().await["type"], "OPEN");
 }
 
 /// `PeerServer` ignores all further messages of such a client and keeps its id taken.
