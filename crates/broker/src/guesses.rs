@@ -22,8 +22,6 @@ pub struct Guess {
     source: Source,
     /// Part of a cryptographic hash, because a source that could make two guesses collide would get one for free.
     digest: u64,
-    /// Older nodes do not send this field.
-    #[serde(default)]
     is_registration: bool,
 }
 

@@ -1,5 +1,5 @@
 //! The messages with which nodes synchronise more counters than fit into a heartbeat. They are encoded like those of
-//! [`wire`], but with the next version number, so that older nodes ignore them.
+//! [`wire`], but with version numbers of their own.
 
 use core::mem;
 

@@ -2,7 +2,7 @@
 //!
 //! Counts only grow, so a correction adds the difference to P or to N. A correction is stored like a node's entry,
 //! under an id that all nodes share, and is joined by maximum like any other entry. So the same correction made at two
-//! nodes counts once, and a node without support for corrections shows the same value.
+//! nodes counts once.
 
 use crate::entries::{Entries, Entry};
 use crate::ids::Incarnation;

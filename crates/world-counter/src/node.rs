@@ -544,8 +544,7 @@ impl Node {
         }
     }
 
-    /// Publishes the digest of a tree. The tree of free-text names is skipped while it is empty, because nodes that
-    /// know only plain names would report the message as ignored.
+    /// Publishes the digest of a tree. The tree of free-text names is skipped while it is empty, as it is at most nodes.
     fn summarize(&mut self, kind: Kind) {
         let Some(tree) = self.counters.tree(kind) else { return };
         let digest = tree.digest(Range::default());

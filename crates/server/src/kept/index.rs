@@ -45,8 +45,7 @@ pub(super) struct Entry {
 pub(super) struct UnreadableIndex;
 
 impl Index {
-    /// Encodes the index. The served time comes last, where version 0.1.5 ignores it, so that this version and 0.1.5
-    /// can share a store.
+    /// Encodes the index. The served time comes last, and stored indexes may lack it.
     pub(super) fn encode(&self) -> Vec<u8> {
         let fields = (self.renewed.system_s, &self.pieces, self.renewed.served_s);
         postcard::to_extend(&fields, vec![FORMAT]).expect("plain data is always encodable")

@@ -2,9 +2,9 @@
 //! subscribe.
 //!
 //! Every node subscribes to four subjects: the realm's, its own, one for its relay frames, and one for guesses at join
-//! codes, which nodes of version 0.1.0 can't read. NATS does not guarantee delivery: a message is lost if its receiver
-//! is not connected, and the publisher is not told. So a node sends itself a probe at every interval, and counts as
-//! connected while the probes arrive. All other state follows from the messages ([`broker::cluster`]).
+//! codes. NATS does not guarantee delivery: a message is lost if its receiver is not connected, and the publisher is
+//! not told. So a node sends itself a probe at every interval, and counts as connected while the probes arrive. All
+//! other state follows from the messages ([`broker::cluster`]).
 
 use std::sync::Arc;
 use std::time::Duration;

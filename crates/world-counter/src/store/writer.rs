@@ -212,7 +212,7 @@ fn unless_full<T>(result: Result<T, StoreError>) -> Result<Option<T>, StoreError
 
 fn builder() -> Builder {
     let mut builder = Database::builder();
-    // Only one process writes. Earlier versions lock the file in this mode when they make a backup of a running store.
+    // Only one process writes.
     builder.set_cache_size(CACHE_BYTES).set_concurrency_mode(ConcurrencyMode::SingleWriter);
     // A flipped bit would become a count that all nodes keep for ever.
     builder.set_check_integrity_on_open(true);
