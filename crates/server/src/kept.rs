@@ -3,12 +3,14 @@
 //!
 //! [`route`] turns an HTTP request into a [`RoomRequest`]. A store reads the room's [`index`], asks the [`rules`] for a
 //! plan, and carries the plan out in one atomic step. A single server has its store in a [`file`](mod@file), and the
-//! nodes of a realm share a store in [`jetstream`]. [`transfer`] copies rooms between a store and a backup.
+//! nodes of a realm share a store in [`jetstream`]. [`transfer`] copies rooms between a store and a backup, and the
+//! [`history`] says whether a store may replace a backup.
 
 mod error;
 mod eviction;
 mod file;
 mod growth;
+mod history;
 mod index;
 mod jetstream;
 mod memory;
@@ -29,6 +31,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 pub use self::error::RoomsError;
+use self::jetstream::Moved;
 pub(crate) use self::jetstream::{Settings, Shape};
 use self::memory::{Memory, Reservation};
 pub(crate) use self::route::routes;
@@ -62,7 +65,7 @@ pub(crate) struct Opened {
 
 enum Place {
     File(file::FileStore),
-    JetStream(Box<Settings>),
+    JetStream(Box<Settings>, Option<Moved>),
 }
 
 impl Opened {
@@ -78,8 +81,9 @@ impl Opened {
         };
         let shape = Shape { replicas, bytes: limits.store_bytes };
         let settings = Settings { nats, login, shape };
-        transfer::move_to_stream(&file, &settings)?;
-        Ok(Self { place: Place::JetStream(Box::new(settings)), limits })
+        let moved = transfer::move_to_stream(&file, &settings)?;
+        let moved = moved.map(|history| Moved { file, history });
+        Ok(Self { place: Place::JetStream(Box::new(settings), moved), limits })
     }
 
     /// Starts the store's work, which ends when the server stops.
@@ -95,8 +99,8 @@ impl Opened {
         let shared = Arc::clone(&statistics);
         let queue = match self.place {
             Place::File(store) => Queue::File(file::start(store, rules, shared, tasks)),
-            Place::JetStream(settings) => {
-                Queue::JetStream(jetstream::start(*settings, rules, shared, stop, tasks))
+            Place::JetStream(settings, moved) => {
+                Queue::JetStream(jetstream::start(*settings, moved, rules, shared, stop, tasks))
             }
         };
         StoreHandle { queue, memory: Arc::default(), statistics }

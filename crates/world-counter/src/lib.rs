@@ -58,6 +58,7 @@
 //! - `commits` holds back the answers, and `corrections` sets and retires counters.
 //! - `gossip` and `peers` synchronise the nodes. With many counters, they use `tree` and `walks`.
 //! - `rows`, [`wire`] and [`bulk`] define the formats of the store and of the bus.
+//! - [`StoredCounts`] compares a store with its backup, and [`import`] merges the two.
 //! - [`store`] makes the rows durable. The node does not call it; its shell does.
 
 mod ages;
@@ -86,6 +87,7 @@ mod peers;
 mod rows;
 mod staged;
 pub mod store;
+mod stored_counts;
 mod tree;
 mod value;
 mod walks;
@@ -106,4 +108,5 @@ pub use node::Node;
 pub use numbers::Numbers;
 pub use peers::NodeStatus;
 pub use rows::stored_counters;
+pub use stored_counts::{StoredCounts, import};
 pub use value::{Direction, Value};

@@ -61,6 +61,15 @@ pub(crate) fn idempotency((counter, text): &Key, used: Option<&Used>) -> Row {
     }
 }
 
+/// Whether a row has a part of the node's own count.
+pub(crate) fn is_own_count(key: &[u8]) -> bool {
+    matches!(key.first(), Some(&(DIRECT | HAND_OFFS)))
+}
+
+pub(crate) fn is_idempotency(key: &[u8]) -> bool {
+    key.first() == Some(&KEY)
+}
+
 fn key(kind: u8, counter: &CounterName, rest: &[u8]) -> Vec<u8> {
     [&[kind], counter.as_str().as_bytes(), &[0], rest].concat()
 }
@@ -89,7 +98,7 @@ pub(crate) struct SavedCounter {
 
 impl SavedCounter {
     /// The node's own total. `None` if it overflows 64 bits, which can't happen in a store that a node has written.
-    fn own(&self) -> Option<Value> {
+    pub(crate) fn own(&self) -> Option<Value> {
         let handed = self.hand_offs.as_ref().map(|end| Value::from(*end.own()));
         self.direct.checked_add(handed.unwrap_or_default())
     }

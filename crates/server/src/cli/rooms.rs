@@ -40,7 +40,7 @@ pub(crate) struct RestoreOptions {
     copy: PathBuf,
     #[command(flatten)]
     nats: NatsOptions,
-    #[command(flatten, next_help_heading = "A new stream")]
+    #[command(flatten, next_help_heading = "The stream")]
     size: SizeOptions,
 }
 

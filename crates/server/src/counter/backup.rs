@@ -13,15 +13,15 @@ use anstream::eprintln;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use clap::{Args, Subcommand};
+use seesaw_protocol::time::Instant;
 use sha2::{Digest, Sha256};
 use world_counter::store::{LOG_BYTES, Pair, StoreError};
-use world_counter::{Config, CounterName, Input, Node, Output, RestoreError, Row, stored_counters};
+use world_counter::{Config, Node, RestoreError, StoredCounts, import, stored_counters};
 
 use super::store::{self, UnusableStore, store_paths};
 use super::worker::random_incarnation;
-use crate::system::clock::Clock;
 use crate::system::text_file;
-use crate::system::whole_file::{self, Readers, Unfinished};
+use crate::system::whole_file::{Readers, Unfinished};
 
 /// The first line of a backup, before its version.
 const HEADING: &str = "seesaw counter ";
@@ -39,11 +39,12 @@ pub(crate) enum CounterCommand {
     Export {
         #[command(flatten)]
         store: StoreOption,
-        /// The file, which only you can read; an earlier backup is replaced once the new one is whole [default:
-        /// standard output]
+        /// The file, which only you can read; an earlier backup is replaced only if the store has all its counts
+        /// [default: standard output]
         backup: Option<PathBuf>,
     },
-    /// Make a new store from a backup on standard input
+    /// Add the counts of a backup on standard input to the store, which is created if there is none; stop its server
+    /// first
     Import(StoreOption),
     /// Print what the store has counted, after a check of the whole file
     Verify(StoreOption),
@@ -77,18 +78,18 @@ pub(crate) enum BackupError {
         "the backup has format {0}, which is newer than this program's format {VERSION}; use a newer version"
     )]
     Newer(u32),
-    /// The store already exists. An import never overwrites a file.
+    /// There is no store, but a file with the name of one of its parts. An import never overwrites that file.
     #[error("{} exists already: import into a new file, or move that file away", .0.display())]
     NotNew(PathBuf),
     /// The file that an export would replace is not a backup.
     #[error("{} exists and is not a backup of the counter; name another file", .0.display())]
     Foreign(PathBuf),
-    /// The backup that an export would replace has far more counts than the store.
+    /// The backup that an export would replace has counts that the store lacks.
     #[error(
-        "the store lacks most of the counts in {}, so that backup stays; if the store was lost, import the backup, \
-         and otherwise move the backup away", .0.display()
+        "the store lacks counts that {} has, as after a loss or a rollback, so that backup stays; add the backup to the \
+         store with `counter import`, or move the backup aside", .0.display()
     )]
-    Shrunk(PathBuf),
+    Unseen(PathBuf),
     /// An export would replace a backup with what is left of a damaged store.
     #[error("the backup {} stays; to save what is left of the store, export to a new file", .0.display())]
     Partial(PathBuf, #[source] Box<UnusableStore>),
@@ -108,7 +109,12 @@ impl CounterCommand {
                 }
             }
             Self::Import(StoreOption { store }) => {
-                import(store, read_backup(input)?)?;
+                let backup = read_backup(input)?;
+                if store.exists() {
+                    merge(store, backup)?;
+                } else {
+                    create(store, backup)?;
+                }
                 output.write_all(report(read(store)?)?.as_bytes())?;
             }
             Self::Verify(StoreOption { store }) => {
@@ -135,17 +141,21 @@ fn export_to_file(store: &Path, backup: &Path) -> Result<(), BackupError> {
                 StoreError::DamagedLog(_) | StoreError::LostLog(_) => keep(error),
                 _ => error.into(),
             })?;
-            if lacks_most_counts(pairs.clone(), earlier)? {
-                return Err(BackupError::Shrunk(backup.to_owned()));
+            if !StoredCounts::read(pairs.iter().cloned())?.includes(&earlier) {
+                return Err(BackupError::Unseen(backup.to_owned()));
             }
             pairs
         }
     };
-    Ok(whole_file::write(backup, export(&pairs)?.as_bytes())?)
+    let text = export(&pairs)?;
+    let unfinished = Unfinished::begin(backup, Readers::Owner)?;
+    unfinished.fill(text.as_bytes())?;
+    unfinished.inherit_access();
+    Ok(unfinished.replace()?)
 }
 
-/// The rows of the backup at `path`. `None` if there is no file, or only an empty or damaged backup.
-fn earlier_backup(path: &Path) -> Result<Option<Vec<Pair>>, BackupError> {
+/// The counts of the backup at `path`. `None` if there is no file, or only an empty or damaged backup.
+fn earlier_backup(path: &Path) -> Result<Option<StoredCounts>, BackupError> {
     let Ok(file) = path.metadata() else { return Ok(None) };
     if !file.is_file() {
         return Err(BackupError::Foreign(path.to_owned()));
@@ -156,27 +166,8 @@ fn earlier_backup(path: &Path) -> Result<Option<Vec<Pair>>, BackupError> {
     match read_backup(File::open(path)?) {
         Err(BackupError::NoBackup) => Ok(None),
         Err(BackupError::NoHeading) => Err(BackupError::Foreign(path.to_owned())),
-        read => read.map(Some),
+        read => Ok(Some(StoredCounts::read(read?)?)),
     }
-}
-
-/// Whether `pairs` lack more than half of the increments and decrements in `earlier`. Both only grow in a store, even
-/// when the owner lowers or retires a counter.
-fn lacks_most_counts(pairs: Vec<Pair>, earlier: Vec<Pair>) -> Result<bool, RestoreError> {
-    let presses = |node: &Node, name| {
-        let value = node.value(name).unwrap_or_default();
-        u128::from(value.p) + u128::from(value.n)
-    };
-    let names = stored_counters(&earlier)?;
-    let earlier = restore(earlier)?;
-    let present = restore(pairs)?;
-    let mut all = 0;
-    let mut lacking = 0;
-    for name in &names {
-        all += presses(&earlier, name);
-        lacking += presses(&earlier, name).saturating_sub(presses(&present, name));
-    }
-    Ok(2 * lacking > all)
 }
 
 /// Like [`read`], but returns what is left if the store's log is damaged or lost, and says so.
@@ -203,13 +194,12 @@ fn read(path: &Path) -> Result<Vec<Pair>, UnusableStore> {
     Ok(snapshot.pairs)
 }
 
-/// Creates a store from the rows of a backup. The node gets a new incarnation, because the original node may still be
-/// running, and other nodes may know counts that it made after the backup.
-fn import(path: &Path, pairs: Vec<Pair>) -> Result<(), BackupError> {
+/// Creates a store from the rows of a backup.
+fn create(path: &Path, backup: Vec<Pair>) -> Result<(), BackupError> {
     if let Some(taken) = store_paths(path).into_iter().find(|file| file.exists()) {
         return Err(BackupError::NotNew(taken));
     }
-    let rows = renewed(pairs)?;
+    let rows = import(Vec::new(), backup, random_incarnation())?;
     let unusable = |error: io::Error| UnusableStore::at(path)(error.into());
     let unfinished = Unfinished::begin(path, Readers::Usual).map_err(unusable)?;
     let (mut store, _) = store::open(unfinished.path(), LOG_BYTES)?;
@@ -220,42 +210,25 @@ fn import(path: &Path, pairs: Vec<Pair>) -> Result<(), BackupError> {
     Ok(unfinished.finish().map_err(unusable)?)
 }
 
-/// Returns the rows, followed by the writes that give their node a new incarnation.
-fn renewed(pairs: Vec<Pair>) -> Result<Vec<Row>, RestoreError> {
-    let mut rows: Vec<Row> =
-        pairs.iter().map(|(key, value)| (key.clone(), Some(value.clone()))).collect();
-    let mut node = restore(pairs)?;
-    let now = Clock::start().now();
-    node.handle_input(now, Input::Renew { incarnation: random_incarnation() });
-    node.handle_input(now, Input::Tick);
-    while let Some(output) = node.poll_output() {
-        if let Output::Commit { writes } = output {
-            rows.extend(writes);
-            node.handle_input(now, Input::Committed);
-        }
+/// Adds the counts of a backup to a stopped store, in one commit.
+fn merge(path: &Path, backup: Vec<Pair>) -> Result<(), BackupError> {
+    // Opening a file that is no store could change it.
+    if path.metadata()?.len() > 0 {
+        store::read(path)?;
     }
-    Ok(rows)
-}
-
-/// A node with all counters of a store.
-fn restore(pairs: Vec<Pair>) -> Result<Node, RestoreError> {
-    let names = stored_counters(&pairs)?;
-    Node::new(Config::new(names), random_incarnation(), pairs, Clock::start().now())
+    let (mut store, pairs) = store::open(path, LOG_BYTES)?;
+    let rows = import(pairs, backup, random_incarnation())?;
+    store.commit(rows).map_err(UnusableStore::at(path))?;
+    Ok(store.rest().map_err(UnusableStore::at(path))?)
 }
 
 /// Returns the values in a store, a line for each counter.
 fn report(pairs: Vec<Pair>) -> Result<String, RestoreError> {
-    let names = stored_counters(&pairs)?;
-    let node = restore(pairs)?;
-    let line = |name: &CounterName| {
-        let value = node.value(name).unwrap_or_default();
-        format!(
-            "{name}: {} = {value}, from {} nodes\n",
-            value.difference(),
-            node.entries(name).count()
-        )
-    };
-    Ok(names.iter().map(line).collect())
+    let counts = StoredCounts::read(pairs)?;
+    let lines = counts.values().map(|(name, value, nodes)| {
+        format!("{name}: {} = {value}, from {nodes} nodes\n", value.difference())
+    });
+    Ok(lines.collect())
 }
 
 fn encode(pairs: &[Pair]) -> String {
@@ -310,7 +283,7 @@ fn decode(bytes: &[u8]) -> Result<Vec<Pair>, BackupError> {
 }
 
 /// For fuzzers: encodes `pairs` as a backup, overwrites the bytes given by `damage`, and decodes the result. Also
-/// restores a node from `pairs`.
+/// imports `pairs`, and restores a node from the result.
 ///
 /// # Panics
 ///
@@ -327,10 +300,14 @@ pub fn check_import(pairs: &[Pair], damage: &[(u16, u8)]) {
         Ok(read) => assert_eq!(read, pairs),
         Err(error) => assert!(!damage.is_empty(), "{error}"),
     }
-    if let Ok(rows) = renewed(pairs) {
+    if let Ok(rows) = import(Vec::new(), pairs, random_incarnation()) {
         let latest: BTreeMap<_, _> = rows.into_iter().collect();
         let pairs = latest.into_iter().filter_map(|(key, value)| Some((key, value?)));
-        report(pairs.collect()).expect("what is imported can be read");
+        let pairs: Vec<_> = pairs.collect();
+        let config = Config::new(stored_counters(&pairs).expect("what is imported can be read"));
+        Node::new(config, random_incarnation(), pairs.clone(), Instant::from_micros(0))
+            .expect("a node starts with it");
+        report(pairs).expect("it can be reported");
     }
 }
 

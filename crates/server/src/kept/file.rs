@@ -19,8 +19,10 @@ use redb::{Builder, ConcurrencyMode, Database, ReadableDatabase};
 
 pub(super) use self::backup::Backup;
 pub(super) use self::snapshot::Snapshot;
+use self::tables::{Tables, Totals};
 pub(super) use self::worker::start;
 use super::error::RoomsError;
+use super::history::{History, RunId};
 use super::index::{FORMAT, Room, UnreadableIndex};
 use crate::system::sandbox::{self, Access};
 use crate::system::whole_file::{Readers, Unfinished};
@@ -62,10 +64,10 @@ enum Fault {
     )]
     NoBackup,
     #[error(
-        "the store lacks {lacking} of the {all} rooms of the earlier backup, so that backup stays; if the store was \
-         lost, run `rooms restore`, and otherwise move the earlier backup away"
+        "the store has not seen all that this earlier backup has, as after a loss or a rollback, so the backup stays; \
+         add the backup to the store with `rooms restore`, or move the backup aside"
     )]
-    Shrunk { lacking: u64, all: u64 },
+    Unseen,
     #[error("a server has started with the file while it was read; run the command again")]
     Started,
     #[error(
@@ -158,45 +160,91 @@ pub(super) struct FileStore {
     database: Option<Database>,
     /// Whether the whole file has been checked since the server started.
     is_checked: bool,
+    /// Each opening of the database begins a run, because the file may have been replaced meanwhile.
+    run: RunId,
 }
 
 impl FileStore {
     /// Opens the store, which is created if there is none. A full disk does not keep the server from
     /// starting: the store is opened when there is space.
     pub(super) fn open(path: PathBuf) -> Result<Self, RoomsError> {
-        let mut store = Self { path, database: None, is_checked: false };
+        let mut store = Self { path, database: None, is_checked: false, run: RunId::random() };
         match store.database().map(drop) {
             Err(fault) if !fault.is_lack_of_space() => Err(fault.at(&store.path)),
             _ => Ok(store),
         }
     }
 
+    /// Opens and checks the store for a command, which adds or reads rooms. Afterwards its history covers all its rooms.
+    pub(super) fn open_whole(path: PathBuf) -> Result<Self, RoomsError> {
+        let mut store = Self::open(path)?;
+        store.change(|tables| tables.adopt_rooms())?;
+        Ok(store)
+    }
+
     /// Adds the rooms of a backup. Returns how many are omitted as too large.
     pub(super) fn add(&mut self, rooms: &[Room]) -> Result<u64, RoomsError> {
-        let add = || self.check().and_then(|()| tables::add_rooms(self.database()?, rooms));
-        catch_damage(add).map_err(|fault| fault.at(&self.path))
+        self.change(|tables| tables.add_rooms(rooms))
+    }
+
+    /// Records that all rooms of a backup with this history have been added.
+    pub(super) fn join(&mut self, history: &History) -> Result<(), RoomsError> {
+        self.change(|tables| tables.join_history(history))
+    }
+
+    /// Runs a command's `work` in one transaction, after a check of the file.
+    fn change<T>(
+        &mut self,
+        work: impl FnOnce(&mut Tables<'_>) -> Result<T, Fault>,
+    ) -> Result<T, RoomsError> {
+        let outcome = catch_damage(|| {
+            self.check()?;
+            self.transact(work)
+        });
+        outcome.map(|(outcome, _)| outcome).map_err(|fault| fault.at(&self.path))
+    }
+
+    /// Runs `work` in one transaction, which also records its changes in the history.
+    fn transact<T>(
+        &mut self,
+        work: impl FnOnce(&mut Tables<'_>) -> Result<T, Fault>,
+    ) -> Result<(T, Totals), Fault> {
+        // Opening the database changes the run, so it comes first.
+        self.database()?;
+        let run = self.run;
+        tables::transact(self.database()?, |tables| {
+            let outcome = work(tables)?;
+            tables.record_changes(run)?;
+            Ok(outcome)
+        })
     }
 
     /// The database, which is opened if necessary.
     fn database(&mut self) -> Result<&Database, Fault> {
         let database = match self.database.take() {
             Some(database) => database,
-            None => match self.path.metadata().map(|file| file.len()) {
-                Err(_) => {
-                    let database = create(&self.path)?;
-                    self.is_checked = true;
-                    database
-                }
-                Ok(0) => fill_empty(&self.path)?,
-                Ok(bytes) => {
-                    let checks = !self.is_checked && bytes <= QUICKLY_CHECKED_BYTES;
-                    let database = open_existing(&self.path, checks)?;
-                    self.is_checked |= checks;
-                    database
-                }
-            },
+            None => self.begin_run()?,
         };
         Ok(self.database.insert(database))
+    }
+
+    /// Opens or creates the database.
+    fn begin_run(&mut self) -> Result<Database, Fault> {
+        self.run = RunId::random();
+        match self.path.metadata().map(|file| file.len()) {
+            Err(_) => {
+                let database = create(&self.path)?;
+                self.is_checked = true;
+                Ok(database)
+            }
+            Ok(0) => fill_empty(&self.path),
+            Ok(bytes) => {
+                let checks = !self.is_checked && bytes <= QUICKLY_CHECKED_BYTES;
+                let database = open_existing(&self.path, checks)?;
+                self.is_checked |= checks;
+                Ok(database)
+            }
+        }
     }
 
     /// Checks the whole file, unless that happened when it was opened.

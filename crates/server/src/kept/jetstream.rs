@@ -9,6 +9,7 @@ mod archive;
 mod evict;
 mod exchange;
 mod fault;
+mod history;
 mod reader;
 mod setup;
 mod stream;
@@ -17,6 +18,7 @@ mod sweep;
 mod tests;
 mod watch;
 
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -35,6 +37,7 @@ use self::fault::Fault;
 pub(crate) use self::setup::Shape;
 use self::stream::Stream;
 use self::watch::Watch;
+use super::history::History;
 use super::index::RoomKey;
 use super::rules::Rules;
 use super::statistics::Warning;
@@ -65,9 +68,16 @@ impl Settings {
     }
 }
 
+/// The rooms that have moved from a node's file to a stream. The node serves no stream that has not seen them.
+pub(super) struct Moved {
+    pub(super) file: PathBuf,
+    pub(super) history: History,
+}
+
 /// Connects to NATS, and serves jobs until `stop` is cancelled.
 pub(super) fn start(
     settings: Settings,
+    moved: Option<Moved>,
     rules: Rules,
     statistics: Arc<Statistics>,
     stop: CancellationToken,
@@ -78,7 +88,7 @@ pub(super) fn start(
     tasks.spawn(stop.run_until_cancelled_owned(async move {
         let Some(stream) = settings.connect().await else { return };
         let node = Arc::new(Node::new(stream, rules, statistics));
-        let watch = Watch::new(&node, settings.shape);
+        let watch = Watch::new(&node, settings.shape, moved);
         tokio::join!(
             watch.run(),
             node.accept(jobs, &tracker),

@@ -6,10 +6,12 @@ use std::path::Path;
 use std::thread;
 
 use anstream::eprintln;
-use tracing::info;
+use tracing::{info, warn};
 
 use super::error::RoomsError;
-use super::file::{Backup, FileStore, Snapshot, note};
+use super::file::note::{self, Note};
+use super::file::{Backup, FileStore, Snapshot};
+use super::history::History;
 use super::index::Room;
 use super::jetstream::{Archive, Settings};
 use super::pipe::Spool;
@@ -40,10 +42,12 @@ pub(crate) fn back_up(
     let add = |rooms: &[Room]| backup.add(rooms);
     let rooms = if let Some(settings) = stream {
         let store = Archive::open(settings, false)?;
+        backup.set_history(&store.history)?;
         copy(store.rooms(), store.bytes, add)?
     } else {
         note::check_for_backup(file)?;
         let store = Snapshot::open(file)?;
+        backup.set_history(&store.history)?;
         copy(store.rooms()?, store.bytes, add)?
     };
     backup.finish()?;
@@ -64,14 +68,17 @@ pub(crate) fn restore(
         Snapshot::open_backup(&spool.as_ref().map_or_else(|| from.into(), Spool::path), from)?;
     if let Some(settings) = stream {
         let store = Archive::open(settings, true)?;
-        let rooms = copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?;
+        let rooms = add_to_stream(&backup, &store)?;
         return Ok(format!("rooms restored to the stream {}: {rooms}", store.name()));
     }
     let rooms = if file.exists() {
-        let mut store = FileStore::open(file.to_owned())?;
-        copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?
+        let mut store = FileStore::open_whole(file.to_owned())?;
+        let rooms = copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?;
+        store.join(&backup.history)?;
+        rooms
     } else {
         let store = Backup::begin_store(file)?;
+        store.set_history(&backup.history)?;
         let rooms = copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?;
         store.finish()?;
         rooms
@@ -80,22 +87,36 @@ pub(crate) fn restore(
     Ok(format!("rooms restored to {}: {rooms}", file.display()))
 }
 
-/// Adds the rooms of a node's `file` to the stream, unless there is no such file or they have moved already.
-pub(super) fn move_to_stream(file: &Path, settings: &Settings) -> Result<(), RoomsError> {
+/// Adds the rooms of a node's `file` to the stream, unless there is no such file or it has a note. Returns the history
+/// that the node's stream must have seen, if that is known.
+pub(super) fn move_to_stream(
+    file: &Path,
+    settings: &Settings,
+) -> Result<Option<History>, RoomsError> {
     let has_content = file.metadata().is_ok_and(|it| it.is_file() && it.len() > 0);
-    if !has_content || note::says_moved(file) {
-        return Ok(());
+    match note::read(file)? {
+        Some(Note::Moved(history)) => return Ok(Some(history)),
+        _ if !has_content => return Ok(None),
+        Some(Note::Vague) => {
+            warn!(
+                file = %file.display(),
+                "this file is not used, and its note does not say which stream has its rooms; if rooms are missing, \
+                 add them with `rooms restore --nats URL FILE`, and otherwise delete the file"
+            );
+            return Ok(None);
+        }
+        None => {}
     }
     let copy_rooms = || {
         // This fails while another server still changes the rooms.
-        drop(FileStore::open(file.to_owned())?);
+        drop(FileStore::open_whole(file.to_owned())?);
         let old = Snapshot::open(file)?;
-        let new = Archive::open(settings, true)?;
-        copy(old.rooms()?, old.bytes, |rooms| new.add(rooms))
+        let rooms = add_to_stream(&old, &Archive::open(settings, true)?)?;
+        Ok::<_, RoomsError>((rooms, old.history))
     };
     // The archive has a runtime of its own, which can't run on a thread of the server's runtime.
     let copied = thread::scope(|scope| scope.spawn(copy_rooms).join());
-    let rooms = copied.unwrap_or_else(|panic| resume_unwind(panic)).map_err(|cause| {
+    let (rooms, history) = copied.unwrap_or_else(|panic| resume_unwind(panic)).map_err(|cause| {
         let what = format!(
             "the rooms of {} must move to JetStream first (to start without them, move that file away)",
             file.display()
@@ -103,7 +124,17 @@ pub(super) fn move_to_stream(file: &Path, settings: &Settings) -> Result<(), Roo
         RoomsError::new(what, cause)
     })?;
     info!(rooms, file = %file.display(), "the rooms have moved from the file to JetStream");
-    note::leave(file)
+    // No stream lacks the rooms of an empty file.
+    let history = if rooms == 0 { History::default() } else { history };
+    note::leave(file, &history)?;
+    Ok(Some(history))
+}
+
+/// Adds all rooms of `from` to the stream, and then their history. Returns the number of rooms.
+fn add_to_stream(from: &Snapshot, stream: &Archive) -> Result<u64, RoomsError> {
+    let rooms = copy(from.rooms()?, from.bytes, |rooms| stream.add(rooms))?;
+    stream.join(&from.history)?;
+    Ok(rooms)
 }
 
 /// Passes the rooms in batches to `add`, which returns how many of them it has omitted. Returns the total number of

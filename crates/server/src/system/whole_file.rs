@@ -1,10 +1,11 @@
 //! Writes files that get their names only when they are whole. After a crash, a name has its old file or the new one.
 
-use std::fs::File;
-use std::io::{self, Write};
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
-use tempfile::TempPath;
+use anstream::eprintln;
+use tempfile::{PathPersistError, TempPath};
 
 use super::sandbox::resolve;
 
@@ -44,6 +45,40 @@ impl Unfinished {
         &self.temporary
     }
 
+    /// Writes the whole content, and syncs it.
+    pub(crate) fn fill(&self, bytes: &[u8]) -> io::Result<()> {
+        let mut file = File::create(self.path())?;
+        file.write_all(bytes)?;
+        file.sync_all()
+    }
+
+    /// Gives the file the owner, group and mode of the file that it will replace, if there is one. If that is not
+    /// allowed, the file stays as it is, and a warning is printed.
+    pub(crate) fn inherit_access(&self) {
+        let Ok(earlier) = self.destination.metadata() else { return };
+        if let Err(error) = copy_access(&earlier, self.path()) {
+            eprintln!(
+                "warning: {} can't keep its owner, group and mode ({error}), so it gets mode 600",
+                self.destination.display()
+            );
+        }
+    }
+
+    /// Renames the file that this file would replace to `NAME.old`, or to `NAME.old-2` and so on if that name is taken.
+    /// Returns the new name.
+    pub(crate) fn move_earlier_aside(&self) -> io::Result<PathBuf> {
+        let mut aside = self.destination.with_added_extension("old");
+        for number in 2_u64.. {
+            if !is_taken(&aside)? {
+                break;
+            }
+            aside = self.destination.with_added_extension(format!("old-{number}"));
+        }
+        fs::rename(&self.destination, &aside)?;
+        sync_name(&aside)?;
+        Ok(aside)
+    }
+
     /// Gives the file its name, in place of any file that has the name.
     pub(crate) fn replace(self) -> io::Result<()> {
         self.temporary.persist(&self.destination)?;
@@ -52,18 +87,32 @@ impl Unfinished {
 
     /// Gives the file its name. Fails if another file has taken the name meanwhile.
     pub(crate) fn finish(self) -> io::Result<()> {
-        self.temporary.persist_noclobber(&self.destination)?;
-        sync_name(&self.destination)
+        self.finish_by(|temporary, destination| temporary.persist_noclobber(destination))
+    }
+
+    fn finish_by(
+        self,
+        rename_if_free: impl FnOnce(TempPath, &Path) -> Result<(), PathPersistError>,
+    ) -> io::Result<()> {
+        let Self { temporary, destination } = self;
+        // That single step needs hard links or `RENAME_NOREPLACE`. Some file systems, such as an rclone mount, have
+        // neither, and they differ in the error that they give. There the check and the renaming are two steps.
+        if let Err(PathPersistError { path: temporary, .. }) =
+            rename_if_free(temporary, &destination)
+        {
+            if is_taken(&destination)? {
+                return Err(ErrorKind::AlreadyExists.into());
+            }
+            temporary.persist(&destination)?;
+        }
+        sync_name(&destination)
     }
 }
 
 /// Writes or replaces a file that only its owner may read.
 pub(crate) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let unfinished = Unfinished::begin(path, Readers::Owner)?;
-    let mut file = File::create(unfinished.path())?;
-    file.write_all(bytes)?;
-    file.sync_all()?;
-    drop(file);
+    unfinished.fill(bytes)?;
     unfinished.replace()
 }
 
@@ -72,14 +121,45 @@ pub(crate) fn sync_name(path: &Path) -> io::Result<()> {
     if cfg!(unix) { File::open(folder_of(&resolve(path)))?.sync_all() } else { Ok(()) }
 }
 
+fn is_taken(name: &Path) -> io::Result<bool> {
+    match name.symlink_metadata() {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(false),
+        found => found.map(|_| true),
+    }
+}
+
+#[cfg(unix)]
+fn copy_access(from: &fs::Metadata, to: &Path) -> io::Result<()> {
+    use std::os::unix::fs::{MetadataExt, fchown};
+
+    use rustix::fs::{Mode, OFlags, open};
+
+    // Another user of the folder must not get some other file by putting a link in this one's place.
+    let file = File::from(open(to, OFlags::RDONLY | OFlags::NOFOLLOW, Mode::empty())?);
+    let present = file.metadata()?;
+    // The mode comes last, so that it never applies to another group. Some file systems refuse both calls, even if they
+    // change nothing.
+    if present.uid() != from.uid() || present.gid() != from.gid() {
+        fchown(&file, Some(from.uid()), Some(from.gid()))?;
+    }
+    if present.permissions() != from.permissions() {
+        file.set_permissions(from.permissions())?;
+    }
+    Ok(())
+}
+
+/// Elsewhere, a file gets its permissions from its folder.
+#[cfg(not(unix))]
+fn copy_access(_: &fs::Metadata, _: &Path) -> io::Result<()> {
+    Ok(())
+}
+
 fn folder_of(path: &Path) -> &Path {
     path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
 #[cfg(test)]
 mod tests {
-    use std::fs;
-
     use super::*;
 
     #[test]
@@ -95,6 +175,38 @@ mod tests {
 
         assert_eq!(fs::read(&path).unwrap(), b"first");
         assert_eq!(folder.path().read_dir().unwrap().count(), 1);
+    }
+
+    #[test]
+    fn a_folder_without_hard_links_gets_a_new_file_and_keeps_an_existing_one() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("file");
+        let finish = |bytes| {
+            let unfinished = Unfinished::begin(&path, Readers::Owner).unwrap();
+            unfinished.fill(bytes).unwrap();
+            let error = ErrorKind::PermissionDenied.into();
+            unfinished.finish_by(|path, _| Err(PathPersistError { error, path }))
+        };
+
+        finish(b"first").unwrap();
+        let late = finish(b"other").unwrap_err();
+
+        assert_eq!(late.kind(), ErrorKind::AlreadyExists);
+        assert_eq!(fs::read(&path).unwrap(), b"first");
+        assert_eq!(folder.path().read_dir().unwrap().count(), 1);
+    }
+
+    #[test]
+    fn a_file_that_is_moved_aside_replaces_none() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("file");
+        for text in ["1", "2", "3"] {
+            write(&path, text.as_bytes()).unwrap();
+            Unfinished::begin(&path, Readers::Owner).unwrap().move_earlier_aside().unwrap();
+        }
+
+        let read = |name| fs::read_to_string(folder.path().join(name)).unwrap();
+        assert_eq!(["file.old", "file.old-2", "file.old-3"].map(read), ["1", "2", "3"]);
     }
 
     #[cfg(unix)]

@@ -213,7 +213,8 @@ async fn a_running_server_is_backed_up_and_restored_as_another_node() {
     let (imported, report) = command(["counter", "import"], &new, &backup).await;
     assert!(imported, "{report}");
     assert!(report.starts_with("world: 42 "), "{report}");
-    assert!(!command(["counter", "import"], &new, &backup).await.0, "nothing is overwritten");
+    let repeated = command(["counter", "import"], &new, &backup).await;
+    assert_eq!(repeated, (true, report), "nothing counts twice");
     let option = format!("--store={}", new.display());
     let (_process, address) = start_at(0, &[&option]).await;
     assert_eq!(value(address).await, 42);

@@ -10,6 +10,7 @@ use crate::program::{program, signal, started};
 use crate::support::{request, within};
 
 const NIGHTLY: &str = "counter export --store=store backup";
+const IMPORT: &str = "seesaw-server counter import --store=store < backup";
 
 /// Starts a server on `store`, and counts.
 async fn count(folder: &Folder, amount: u64) -> Child {
@@ -67,7 +68,56 @@ async fn an_export_of_a_damaged_or_wiped_store_keeps_the_last_backup() {
 
     fs::remove_file(folder.path("store")).expect("it exists");
     let _server = count(&folder, 2).await;
-    refuses(&folder, NIGHTLY, "lacks most of the counts", "backup").await;
+    refuses(&folder, NIGHTLY, "with `counter import`, or move the backup aside", "backup").await;
+}
+
+#[tokio::test]
+async fn a_new_store_that_has_outgrown_the_lost_one_keeps_the_backup_and_both_counts_are_merged() {
+    let folder = Folder::new();
+    stop(count(&folder, 20).await).await;
+    folder.run(NIGHTLY).await.expect("the store is whole");
+    fs::remove_file(folder.path("store")).expect("it exists");
+    let server = count(&folder, 300).await;
+
+    refuses(&folder, NIGHTLY, "lacks counts", "backup").await;
+    let early = folder.shell(IMPORT, []).await;
+    assert!(early.is_err_and(|error| error.contains("another server")));
+
+    stop(server).await;
+    let report = folder.shell(IMPORT, []).await.expect("the store is stopped");
+    assert!(report.starts_with("world: 320 "), "{report}");
+    folder.run(NIGHTLY).await.expect("the store has all counts");
+}
+
+#[tokio::test]
+async fn a_store_that_is_rolled_back_and_gets_its_backup_loses_no_later_count() {
+    let folder = Folder::new();
+    stop(count(&folder, 1).await).await;
+    fs::copy(folder.path("store"), folder.path("snapshot")).expect("it exists");
+    stop(count(&folder, 20).await).await;
+    folder.run(NIGHTLY).await.expect("the store is whole");
+    fs::rename(folder.path("snapshot"), folder.path("store")).expect("it exists");
+    refuses(&folder, NIGHTLY, "lacks counts", "backup").await;
+
+    folder.shell(IMPORT, []).await.expect("the store is stopped");
+    stop(count(&folder, 3).await).await;
+
+    let report = folder.run("counter verify --store=store").await.expect("it is whole");
+    assert!(report.starts_with("world: 24 "), "{report}");
+}
+
+#[tokio::test]
+async fn an_import_changes_no_file_that_is_something_else() {
+    let folder = Folder::new();
+    let rooms = include_bytes!("../released/rooms/store");
+    fs::copy("tests/released/clean/export.txt", folder.path("backup")).expect("it exists");
+    for content in [&b"milk\n"[..], rooms] {
+        fs::write(folder.path("store"), content).expect("it is writable");
+
+        folder.shell(IMPORT, []).await.expect_err("it is no store");
+
+        assert!(fs::read(folder.path("store")).expect("it stays") == content);
+    }
 }
 
 #[tokio::test]
@@ -115,7 +165,7 @@ async fn a_log_without_its_store_stops_the_start_until_the_store_is_back() {
     fs::rename(folder.path("store"), folder.path("away")).expect("it exists");
 
     refuses(&folder, "--port=0 --store=store", "put the store back", "store.log").await;
-    let import = folder.shell("seesaw-server counter import --store=store < backup", []).await;
+    let import = folder.shell(IMPORT, []).await;
     assert!(import.is_err_and(|error| error.contains("store.log exists")));
 
     fs::rename(folder.path("away"), folder.path("store")).expect("it exists");
@@ -134,4 +184,41 @@ async fn a_log_that_was_emptied_at_rest_and_a_file_named_new_are_no_obstacle() {
     stop(count(&folder, 1).await).await;
 
     assert_eq!(fs::read(folder.path("store.new")).expect("it stays"), b"a draft");
+}
+
+#[cfg(target_os = "linux")]
+mod slow {
+    use std::fmt::Write;
+
+    use base64::Engine;
+    use base64::engine::general_purpose::STANDARD_NO_PAD;
+    use sha2::{Digest, Sha256};
+    use world_counter::limits::USUAL_COUNTERS;
+
+    use super::*;
+    use crate::program::piped;
+
+    #[tokio::test]
+    async fn a_store_with_the_most_counters_is_imported_and_replaces_its_backup_within_512_mb() {
+        // The owner's row, and the row of a page with one view that was handed over.
+        let mut text = "seesaw counter 1\nAA AV8zvq6e60bKp1tM1RGjmi4\n".to_owned();
+        for page in 0..USUAL_COUNTERS {
+            let key = STANDARD_NO_PAD.encode(format!("\x02page-/posts/a-title-{page:06}\0"));
+            writeln!(text, "{key} rrSOjdGa062nlZva7tOr37O+AQABAAAAAQAAAAEAAIAgAA")
+                .expect("it grows");
+        }
+        let hash = STANDARD_NO_PAD.encode(Sha256::digest(&text));
+        let folder = Folder::new();
+        fs::write(folder.path("backup"), text + &hash).expect("it is writable");
+
+        let script = format!(
+            r#"ulimit -d 524288; "$0" counter import --store=store < backup > report && "$0" {NIGHTLY}"#
+        );
+        let mut command = piped("sh", &["-c", &script, env!("CARGO_BIN_EXE_seesaw-server")]);
+        let output = command.current_dir(folder.path("")).output().await.expect("it starts");
+
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        let report = fs::read_to_string(folder.path("report")).expect("it exists");
+        assert_eq!(report.matches(": 1 = ").count(), USUAL_COUNTERS);
+    }
 }

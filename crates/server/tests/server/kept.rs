@@ -7,6 +7,9 @@ pub(crate) mod file;
 mod jetstream;
 mod ledger;
 #[cfg(unix)]
+mod life;
+mod moves;
+#[cfg(unix)]
 mod recipes;
 mod regions;
 mod route;

@@ -3,11 +3,13 @@
 
 use std::path::{Path, PathBuf};
 
-use redb::{Builder, Database, DatabaseError, ReadOnlyDatabase, ReadableDatabase};
+use anstream::eprintln;
+use redb::{Builder, Database, DatabaseError, ReadableDatabase};
 
-use super::tables::{add_rooms, check_format, count_lacking, initialize};
+use super::tables::{check_format, has_rooms, initialize, read_history, transact};
 use super::{CACHE_BYTES, Fault, builder, catch_damage};
 use crate::kept::error::RoomsError;
+use crate::kept::history::History;
 use crate::kept::index::Room;
 use crate::system::whole_file::{Readers, Unfinished};
 
@@ -16,8 +18,15 @@ pub(in crate::kept) struct Backup {
     database: Database,
     unfinished: Unfinished,
     path: PathBuf,
-    /// The backup that this one replaces.
-    earlier: Option<ReadOnlyDatabase>,
+    earlier: Earlier,
+}
+
+/// The backup that a new one replaces.
+enum Earlier {
+    None,
+    With(History),
+    /// It has rooms and no history, so nobody can know whether the store has seen them.
+    WithoutHistory,
 }
 
 impl Backup {
@@ -32,7 +41,7 @@ impl Backup {
             if path.exists() && !replaces {
                 return Err(Fault::Exists);
             }
-            let earlier = if path.exists() { Some(open_earlier(path, store)?) } else { None };
+            let earlier = if path.exists() { read_earlier(path, store)? } else { Earlier::None };
             Self::create(path, Readers::Owner, earlier)
         };
         catch_damage(begin).map_err(|fault| unwritten(path, fault))
@@ -40,47 +49,59 @@ impl Backup {
 
     /// Begins a new store at `path`, for the rooms of a backup.
     pub(in crate::kept) fn begin_store(path: &Path) -> Result<Self, RoomsError> {
-        Self::create(path, Readers::Usual, None).map_err(|fault| fault.at(path))
+        Self::create(path, Readers::Usual, Earlier::None).map_err(|fault| fault.at(path))
     }
 
-    fn create(
-        path: &Path,
-        readers: Readers,
-        earlier: Option<ReadOnlyDatabase>,
-    ) -> Result<Self, Fault> {
+    fn create(path: &Path, readers: Readers, earlier: Earlier) -> Result<Self, Fault> {
         let unfinished = Unfinished::begin(path, readers)?;
         let database = builder().create(unfinished.path())?;
         initialize(&database)?;
         Ok(Self { database, unfinished, path: path.to_owned(), earlier })
     }
 
-    /// Adds rooms to the backup. Returns how many were omitted because they are too large.
-    pub(in crate::kept) fn add(&self, rooms: &[Room]) -> Result<u64, RoomsError> {
-        add_rooms(&self.database, rooms).map_err(|fault| unwritten(&self.path, fault))
+    /// Gives the backup the history of its store. Fails unless that store has seen all that the earlier backup has.
+    pub(in crate::kept) fn set_history(&self, history: &History) -> Result<(), RoomsError> {
+        if let Earlier::With(earlier) = &self.earlier
+            && !history.has_seen(earlier)
+        {
+            return Err(unwritten(&self.path, Fault::Unseen));
+        }
+        let written = transact(&self.database, |tables| tables.join_history(history));
+        written.map(drop).map_err(|fault| unwritten(&self.path, fault))
     }
 
-    /// Gives the backup its name, unless most rooms of an earlier backup would vanish.
+    /// Adds rooms to the backup. Returns how many were omitted because they are too large.
+    pub(in crate::kept) fn add(&self, rooms: &[Room]) -> Result<u64, RoomsError> {
+        let added = transact(&self.database, |tables| tables.add_rooms(rooms));
+        added.map(|(omitted, _)| omitted).map_err(|fault| unwritten(&self.path, fault))
+    }
+
+    /// Gives the backup its name.
     pub(in crate::kept) fn finish(self) -> Result<(), RoomsError> {
         let Self { mut database, unfinished, path, earlier } = self;
         let finish = || {
-            let replaces = earlier.is_some();
-            if let Some(earlier) = earlier {
-                let (lacking, all) =
-                    count_lacking(&database.begin_read()?, &earlier.begin_read()?)?;
-                if 2 * lacking > all {
-                    return Err(Fault::Shrunk { lacking, all });
-                }
-            }
             database.compact().map_err(Fault::of)?;
             database.close()?;
-            Ok(if replaces { unfinished.replace() } else { unfinished.finish() }?)
+            if matches!(earlier, Earlier::None) {
+                return Ok(unfinished.finish()?);
+            }
+            unfinished.inherit_access();
+            if matches!(earlier, Earlier::WithoutHistory) {
+                let kept = unfinished.move_earlier_aside()?;
+                eprintln!(
+                    "the earlier backup has no history to compare with the store, so it is kept as {}; delete it once \
+                     you know that the store has lost nothing",
+                    kept.display()
+                );
+            }
+            Ok(unfinished.replace()?)
         };
         catch_damage(finish).map_err(|fault| unwritten(&path, fault))
     }
 }
 
-/// Opens the file that a backup would replace. It must be a cleanly closed store of rooms, and not `store` itself.
-fn open_earlier(path: &Path, store: &Path) -> Result<ReadOnlyDatabase, Fault> {
+/// Reads the file that a backup would replace. It must be a cleanly closed store of rooms, and not `store` itself.
+fn read_earlier(path: &Path, store: &Path) -> Result<Earlier, Fault> {
     if !path.is_file() || store.canonicalize().ok() == Some(path.canonicalize()?) {
         return Err(Fault::NoBackup);
     }
@@ -90,8 +111,15 @@ fn open_earlier(path: &Path, store: &Path) -> Result<ReadOnlyDatabase, Fault> {
             Err(DatabaseError::RepairAborted) => return Err(Fault::NoBackup),
             opened => opened?,
         };
-        let has_format = check_format(&database.begin_read()?)?;
-        if has_format { Ok(database) } else { Err(Fault::NoBackup) }
+        let transaction = database.begin_read()?;
+        if !check_format(&transaction)? {
+            return Err(Fault::NoBackup);
+        }
+        let history = read_history(&transaction)?;
+        if history.is_empty() && has_rooms(&transaction)? {
+            return Ok(Earlier::WithoutHistory);
+        }
+        Ok(Earlier::With(history))
     };
     open().map_err(|fault| match fault {
         Fault::Io(_) => fault,

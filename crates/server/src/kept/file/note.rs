@@ -1,5 +1,8 @@
 //! Marks a store as unused, with the file `FILE.unused`, once its rooms have moved to NATS. They then move no second
 //! time, and neither a backup nor a server takes the outdated rooms of the file for the present ones.
+//!
+//! The note has the [`History`] of the moved rooms. The streams of all NATS servers have the same name, so only that
+//! history identifies the stream that got the rooms, or a stream that was restored from it.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -7,18 +10,39 @@ use std::path::{Path, PathBuf};
 
 use super::Fault;
 use crate::kept::error::RoomsError;
+use crate::kept::history::History;
 use crate::system::whole_file;
 
-const TEXT: &str = "The rooms of this store have moved to JetStream.\n";
+/// The first line. The second line is the history in postcard's encoding, in hexadecimal.
+const HEADING: &str =
+    "The rooms of this store have moved to the JetStream stream that has seen this history:";
 
-/// Whether the rooms have moved. Up to version 0.1.14, a node left a note with another text, and moved nothing.
-pub(in crate::kept) fn says_moved(store: &Path) -> bool {
-    fs::read(path(store)).is_ok_and(|text| text == TEXT.as_bytes())
+pub(in crate::kept) enum Note {
+    Moved(History),
+    /// A note with any other text, as versions up to 0.1.15 wrote. It does not say where the rooms are.
+    Vague,
 }
 
-pub(in crate::kept) fn leave(store: &Path) -> Result<(), RoomsError> {
+/// The note of a store, if there is one.
+pub(in crate::kept) fn read(store: &Path) -> Result<Option<Note>, RoomsError> {
+    if !exists(store) {
+        return Ok(None);
+    }
     let note = path(store);
-    whole_file::write(&note, TEXT.as_bytes()).map_err(|error| Fault::Io(error).at(&note))
+    let bytes = fs::read(&note).map_err(|error| Fault::Io(error).at(&note));
+    Ok(Some(decode(&bytes?).map_or(Note::Vague, Note::Moved)))
+}
+
+fn decode(bytes: &[u8]) -> Option<History> {
+    let digits = bytes.strip_prefix(HEADING.as_bytes())?.trim_ascii();
+    postcard::from_bytes(&hex::decode(digits).ok()?).ok()
+}
+
+pub(in crate::kept) fn leave(store: &Path, moved: &History) -> Result<(), RoomsError> {
+    let note = path(store);
+    let history = postcard::to_allocvec(moved).expect("plain data is always encodable");
+    let text = format!("{HEADING}\n{}\n", hex::encode(history));
+    whole_file::write(&note, text.as_bytes()).map_err(|error| Fault::Io(error).at(&note))
 }
 
 pub(in crate::kept) fn remove(store: &Path) -> Result<(), RoomsError> {

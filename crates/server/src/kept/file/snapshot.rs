@@ -7,9 +7,10 @@ use std::sync::Arc;
 use redb::{Builder, Database, DatabaseError, ReadOnlyDatabase, ReadTransaction, ReadableDatabase};
 
 use super::overlay::{Header, Overlay};
-use super::tables::{check_format, read_rooms, stored_bytes};
+use super::tables::{check_format, read_history, read_rooms, stored_bytes};
 use super::{CACHE_BYTES, Fault, builder, catch_damage};
 use crate::kept::error::RoomsError;
+use crate::kept::history::History;
 use crate::kept::index::Room;
 use crate::kept::progress::Progress;
 
@@ -23,6 +24,7 @@ pub(in crate::kept) struct Snapshot {
     pin: Option<(ReadTransaction, ReadOnlyDatabase)>,
     header: Header,
     pub(in crate::kept) bytes: u64,
+    pub(in crate::kept) history: History,
 }
 
 impl Snapshot {
@@ -55,6 +57,7 @@ impl Snapshot {
             return Err(Fault::Foreign);
         }
         let bytes = stored_bytes(&checked)?;
+        let history = read_history(&checked)?;
         Ok(Self {
             path: path.to_owned(),
             backup_name: None,
@@ -63,6 +66,7 @@ impl Snapshot {
             pin,
             header,
             bytes,
+            history,
         })
     }
 

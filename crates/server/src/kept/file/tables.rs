@@ -10,6 +10,7 @@ use seesaw_protocol::kept::{Piece, PieceId, Refusal, Response};
 
 use super::Fault;
 use crate::kept::eviction::Eviction;
+use crate::kept::history::{History, RunId};
 use crate::kept::index::{Entry, FORMAT, Index, Room, RoomKey};
 use crate::kept::rules::{RoomRequest, RoomUpdate, Rules, Space, is_idle};
 use crate::kept::time::{TICK, Time, system_s};
@@ -20,6 +21,8 @@ const NUMBERS: TableDefinition<&str, u64> = TableDefinition::new("seesaw kept ro
 const ROOMS: TableDefinition<RoomKey, &[u8]> = TableDefinition::new("rooms");
 /// Each piece's content.
 const PIECES: TableDefinition<(RoomKey, PieceId), &[u8]> = TableDefinition::new("pieces");
+/// The [`History`]. Versions up to 0.1.15 neither write nor read this table.
+const HISTORY: TableDefinition<[u8; 16], u64> = TableDefinition::new("history");
 
 const FORMAT_KEY: &str = "format";
 /// The sum of all rooms' [`Index::charge`].
@@ -84,33 +87,26 @@ pub(super) fn transact<T>(
     Ok((outcome, totals))
 }
 
-/// Adds rooms in one transaction. Returns how many are omitted as too large.
-pub(super) fn add_rooms(database: &Database, rooms: &[Room]) -> Result<u64, Fault> {
-    let add =
-        |tables: &mut Tables<'_>| rooms.iter().map(|it| Ok(u64::from(!tables.add(it)?))).sum();
-    Ok(transact(database, add)?.0)
-}
-
 /// The total size of all rooms, as it counts towards the store's limit.
 pub(super) fn stored_bytes(transaction: &ReadTransaction) -> Result<u64, Fault> {
     Ok(transaction.open_table(NUMBERS)?.get(BYTES_KEY)?.map_or(0, |bytes| bytes.value()))
 }
 
-/// How many rooms of `earlier` are not in `present`, and how many rooms `earlier` has.
-pub(super) fn count_lacking(
-    present: &ReadTransaction,
-    earlier: &ReadTransaction,
-) -> Result<(u64, u64), Fault> {
-    let present = present.open_table(ROOMS)?;
-    let earlier = earlier.open_table(ROOMS)?;
-    let mut lacking = 0;
-    for row in earlier.iter()? {
-        let (key, _) = row?;
-        if present.get(key.value())?.is_none() {
-            lacking += 1;
-        }
+pub(super) fn has_rooms(transaction: &ReadTransaction) -> Result<bool, Fault> {
+    Ok(!transaction.open_table(ROOMS)?.is_empty()?)
+}
+
+pub(super) fn read_history(transaction: &ReadTransaction) -> Result<History, Fault> {
+    let mut history = History::default();
+    let table = match transaction.open_table(HISTORY) {
+        Err(TableError::TableDoesNotExist(_)) => return Ok(history),
+        table => table?,
+    };
+    for row in table.iter()? {
+        let (run, changes) = row?;
+        history.raise(RunId(run.value()), changes.value());
     }
-    Ok((lacking, earlier.len()?))
+    Ok(history)
 }
 
 pub(super) fn read_rooms(
@@ -157,9 +153,12 @@ pub(super) struct Tables<'a> {
     numbers: Table<'a, &'static str, u64>,
     rooms: Table<'a, RoomKey, &'static [u8]>,
     pieces: Table<'a, (RoomKey, PieceId), &'static [u8]>,
+    history: Table<'a, [u8; 16], u64>,
     bytes: u64,
     served_s: u64,
     is_changed: bool,
+    /// Whether pieces were added or deleted. A renewal or a tick is no change that a backup could lose.
+    has_changed_pieces: bool,
 }
 
 impl<'a> Tables<'a> {
@@ -171,9 +170,11 @@ impl<'a> Tables<'a> {
             numbers,
             rooms: transaction.open_table(ROOMS)?,
             pieces: transaction.open_table(PIECES)?,
+            history: transaction.open_table(HISTORY)?,
             bytes,
             served_s,
             is_changed: false,
+            has_changed_pieces: false,
         })
     }
 
@@ -188,6 +189,49 @@ impl<'a> Tables<'a> {
         self.is_changed = true;
         self.numbers.insert(SERVED_KEY, self.served_s)?;
         Ok(())
+    }
+
+    /// Counts this transaction as a change of `run`, if it has added or deleted pieces.
+    pub(super) fn record_changes(&mut self, run: RunId) -> Result<(), Fault> {
+        if self.has_changed_pieces {
+            let changes = self.changes(run)? + 1;
+            self.history.insert(run.0, changes)?;
+        }
+        Ok(())
+    }
+
+    /// Lets the rooms of a store without a history count as a change of this transaction.
+    pub(super) fn adopt_rooms(&mut self) -> Result<(), Fault> {
+        if self.history.is_empty()? && !self.rooms.is_empty()? {
+            self.has_changed_pieces = true;
+            self.is_changed = true;
+        }
+        Ok(())
+    }
+
+    /// Records that the store has got all rooms of a store with the history `other`.
+    pub(super) fn join_history(&mut self, other: &History) -> Result<(), Fault> {
+        for (run, changes) in other.runs() {
+            if changes > self.changes(run)? {
+                self.history.insert(run.0, changes)?;
+                self.is_changed = true;
+            }
+        }
+        Ok(())
+    }
+
+    fn changes(&self, run: RunId) -> Result<u64, Fault> {
+        Ok(self.history.get(run.0)?.map_or(0, |changes| changes.value()))
+    }
+
+    /// Adds rooms. Returns how many are omitted as too large.
+    pub(super) fn add_rooms(&mut self, rooms: &[Room]) -> Result<u64, Fault> {
+        let mut omitted = 0;
+        for room in rooms {
+            let fits = self.add(room)?;
+            omitted += u64::from(!fits);
+        }
+        Ok(omitted)
     }
 
     /// Serves a request. The response is valid only once the transaction is committed.
@@ -298,6 +342,7 @@ impl<'a> Tables<'a> {
             self.rooms.remove(room)?;
         }
         self.bytes = (self.bytes + update.index.charge()).saturating_sub(before.charge());
+        self.has_changed_pieces |= update.adds || !update.deleted.is_empty();
         self.is_changed = true;
         Ok(())
     }

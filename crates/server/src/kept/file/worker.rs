@@ -7,13 +7,12 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::time::{Duration, Instant};
 use std::{iter, mem, thread};
 
-use redb::Database;
 use seesaw_protocol::kept::{Refusal, Response};
 use tokio_util::task::TaskTracker;
 use tracing::{error, info};
 
 use super::disk::Disk;
-use super::tables::{Tables, transact, used_bytes};
+use super::tables::{Tables, used_bytes};
 use super::{Fault, FileStore, catch_damage};
 use crate::kept::eviction::Eviction;
 use crate::kept::index::RoomKey;
@@ -94,6 +93,7 @@ impl Worker {
                 return;
             }
         }
+        self.transact(|tables, _| tables.adopt_rooms());
         self.look_at_disk(0);
         loop {
             if Instant::now() >= self.sweep.due || self.should_evict_now() {
@@ -144,7 +144,7 @@ impl Worker {
         let began = Instant::now();
         if self.store.database.is_some()
             && self.disk.begins_count(bytes)
-            && let Some(used) = self.with_database(|database, _| used_bytes(database))
+            && let Some(used) = self.with_store(|store, _| used_bytes(store.database()?))
         {
             self.disk.record_count(used, began.elapsed());
         }
@@ -217,7 +217,7 @@ impl Worker {
         work: impl FnOnce(&mut Tables<'_>, &Rules) -> Result<T, Fault>,
     ) -> Option<T> {
         let (outcome, totals) =
-            self.with_database(|database, rules| transact(database, |tables| work(tables, rules)))?;
+            self.with_store(|store, rules| store.transact(|tables| work(tables, rules)))?;
         let before = self.statistics.bytes.set(totals.bytes);
         self.disk.record_sizes(before, totals.bytes);
         if let Some(rooms) = &self.statistics.rooms {
@@ -227,12 +227,12 @@ impl Worker {
         Some(outcome)
     }
 
-    /// Runs `work` on the database. After a fault, closes the database and returns `None`.
-    fn with_database<T>(
+    /// Runs `work` on the store. After a fault, closes the database and returns `None`.
+    fn with_store<T>(
         &mut self,
-        work: impl FnOnce(&Database, &Rules) -> Result<T, Fault>,
+        work: impl FnOnce(&mut FileStore, &Rules) -> Result<T, Fault>,
     ) -> Option<T> {
-        let outcome = catch_damage(|| work(self.store.database()?, &self.rules));
+        let outcome = catch_damage(|| work(&mut self.store, &self.rules));
         outcome.inspect_err(|fault| self.note(fault)).ok()
     }
 

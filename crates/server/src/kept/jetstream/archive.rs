@@ -12,8 +12,9 @@ use tracing::warn;
 use super::fault::Fault;
 use super::reader::{ATTEMPTS, Reader};
 use super::stream::{Stream, Version, new_upload};
-use super::{Settings, setup};
+use super::{Settings, history, setup};
 use crate::kept::error::RoomsError;
+use crate::kept::history::History;
 use crate::kept::index::{Entry, Room, RoomKey};
 use crate::kept::time::{Time, system_s};
 
@@ -29,6 +30,10 @@ pub(in crate::kept) struct Archive {
     runtime: Runtime,
     /// The stream's size when it was opened.
     pub(in crate::kept) bytes: u64,
+    /// What the stream had seen when it was opened.
+    pub(in crate::kept) history: History,
+    /// The stream's last sequence number when it was opened.
+    sequence: u64,
 }
 
 impl Archive {
@@ -43,15 +48,17 @@ impl Archive {
             }
             let info = if creates {
                 let info = setup::open_or_create(&stream, settings.shape).await?;
-                setup::check_durability(&stream, &info.config)?;
+                let info = setup::set_replicas(&stream, info, settings.shape.replicas).await?;
+                setup::check_durability(&stream, &info)?;
                 info
             } else {
                 setup::open(&stream).await?
             };
-            Ok((stream, info.state.bytes))
+            let history = history::read(&stream, info.state.last_sequence).await?;
+            Ok((stream, info.state, history))
         });
-        let (stream, bytes) = opened.map_err(unusable)?;
-        Ok(Self { stream, runtime, bytes })
+        let (stream, state, history) = opened.map_err(unusable)?;
+        Ok(Self { stream, runtime, bytes: state.bytes, history, sequence: state.last_sequence })
     }
 
     pub(in crate::kept) fn name(&self) -> &str {
@@ -85,6 +92,11 @@ impl Archive {
             added.buffer_unordered(ROOMS).try_fold(0, count).await
         };
         self.runtime.block_on(adding).map_err(unusable)
+    }
+
+    /// Records that all rooms of a backup with this history have been added.
+    pub(in crate::kept) fn join(&self, other: &History) -> Result<(), RoomsError> {
+        self.runtime.block_on(history::join(&self.stream, other, self.sequence)).map_err(unusable)
     }
 
     async fn read(&self, key: RoomKey) -> Result<Room, Fault> {

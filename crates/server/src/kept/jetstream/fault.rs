@@ -1,6 +1,7 @@
 //! What can go wrong with the stream, in words for the operator.
 
 use std::error::Error;
+use std::path::PathBuf;
 
 use async_nats::jetstream::context::{PublishError, PublishErrorKind, RequestError};
 use async_nats::jetstream::stream::RawMessageError;
@@ -28,6 +29,13 @@ pub(super) enum Fault {
     Rival,
     #[error("there is no stream {0}; check `--nats-realm` and the account")]
     NoStream(String),
+    #[error(
+        "the rooms of {file} have moved to another stream than this one; check `--nats` and `--nats-realm`, or run \
+         `rooms restore --nats URL` with a backup of that stream or else with {file}, or to go on without those rooms, \
+         move {file} and {file}.unused away and restart",
+        file = .0.display()
+    )]
+    OtherStream(PathBuf),
     #[error("the stream has no leader")]
     NoLeader,
     #[error(

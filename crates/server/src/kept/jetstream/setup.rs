@@ -94,6 +94,22 @@ async fn create(stream: &Stream, shape: Shape) -> Result<(), Fault> {
     Ok(())
 }
 
+/// Lets `replicas` servers hold the stream, if the operator has chosen a number. Returns the stream's new info.
+pub(super) async fn set_replicas(
+    stream: &Stream,
+    info: Info,
+    replicas: Option<usize>,
+) -> Result<Info, Fault> {
+    let Some(replicas) = replicas.filter(|it| *it != info.config.num_replicas) else {
+        return Ok(info);
+    };
+    match update(stream, "num_replicas", replicas.into()).await {
+        Err(Fault::Refused(error)) => Err(Fault::Setup(replicas, error)),
+        Err(fault) => Err(fault),
+        Ok(()) => open(stream).await,
+    }
+}
+
 /// Changes one setting of the stream. The others pass through as JSON, because the client does not know all of them.
 pub(super) async fn update(stream: &Stream, setting: &str, value: Value) -> Result<(), Fault> {
     #[derive(serde::Deserialize)]
@@ -127,10 +143,16 @@ pub(super) async fn has_listeners(
 }
 
 /// Fails if the stream's settings or the version of NATS can lose confirmed changes.
-pub(super) fn check_durability(stream: &Stream, config: &Config) -> Result<(), Fault> {
+pub(super) fn check_durability(stream: &Stream, info: &Info) -> Result<(), Fault> {
+    let config = &info.config;
+    // A client learns only the version of the server that it is connected to. That of a leaf node says nothing about
+    // the cluster that holds the stream.
+    let server = stream.client.server_info();
+    let holders = info.cluster.as_ref().and_then(|cluster| cluster.name.as_ref());
+    let is_holder = server.jetstream && server.cluster.as_ref() == holders;
     // The copies of an older cluster can drift apart after a refused message or a change of leader.
-    if config.num_replicas > 1 && !stream.client.is_server_compatible(2, 10, 27) {
-        return Err(Fault::OldCluster(stream.client.server_info().version));
+    if config.num_replicas > 1 && is_holder && !stream.client.is_server_compatible(2, 10, 27) {
+        return Err(Fault::OldCluster(server.version));
     }
     let forgets = !config.max_age.is_zero()
         || config.storage != StorageType::File

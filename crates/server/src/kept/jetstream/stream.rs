@@ -5,6 +5,7 @@
 //! | `REALM.kept.SHARD.ROOM.index` | the room's [`Index`] |
 //! | `REALM.kept.SHARD.ROOM.UPLOAD.N` | the Nth chunk of a piece |
 //! | `REALM.kept.served` | for how many seconds the stream has been served, in decimal digits |
+//! | `REALM.kept.history` | the stream's id, and [what it has seen](super::history) |
 //!
 //! `SHARD` is the first byte of the room's key and `ROOM` the rest, both in hexadecimal. The stream's leader answers
 //! all reads.
@@ -150,6 +151,22 @@ impl Stream {
         let digits = from.seconds.saturating_add(by.as_secs()).to_string();
         let message = PublishMessage::build().payload(digits.into());
         self.replace(self.served_subject(), from.sequence, message).await.map(drop)
+    }
+
+    /// The payload and the sequence number of the history's message.
+    pub(super) async fn history(&self) -> Result<Option<(Vec<u8>, u64)>, Fault> {
+        let message = self.message(&self.history_subject()).await?;
+        Ok(message.map(|it| (it.payload.into(), it.sequence)))
+    }
+
+    /// Replaces the history's message. Returns `false` unless the current message has the number `sequence`.
+    pub(super) async fn replace_history(
+        &self,
+        sequence: u64,
+        payload: Vec<u8>,
+    ) -> Result<bool, Fault> {
+        let message = PublishMessage::build().payload(payload.into());
+        Ok(self.replace(self.history_subject(), sequence, message).await?.is_some())
     }
 
     pub(super) async fn index(&self, room: &RoomKey) -> Result<Version, Fault> {
@@ -300,6 +317,10 @@ impl Stream {
 
     fn served_subject(&self) -> String {
         format!("{}.served", self.prefix)
+    }
+
+    fn history_subject(&self) -> String {
+        format!("{}.history", self.prefix)
     }
 
     fn index_subject(&self, room: &RoomKey) -> String {

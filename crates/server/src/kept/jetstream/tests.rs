@@ -55,7 +55,7 @@ async fn what_a_crash_left_is_removed_and_an_upload_under_way_is_not_whatever_th
 #[tokio::test]
 async fn the_streams_clock_runs_no_faster_with_more_nodes_or_after_a_jump() {
     with_node(LIMITS, async |node| {
-        let mut watches = [(); 3].map(|()| Watch::new(node, SHAPE));
+        let mut watches = [(); 3].map(|()| Watch::new(node, SHAPE, None));
         let start = Instant::now();
         for (passed, ticks) in [(0, 0), (0, 0), (1, 1), (1, 1), (2, 2), (50_000, 3)] {
             for watch in &mut watches {

@@ -3,14 +3,16 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use async_nats::jetstream::stream::{Config, DiscardPolicy};
+use async_nats::jetstream::stream::{DiscardPolicy, Info};
 use tokio::time::{Instant, sleep, sleep_until};
 use tracing::{error, info, warn};
 
 use super::fault::Fault;
+use super::history;
 use super::setup::{self, Shape};
 use super::stream::Served;
-use super::{Node, RETRY_INTERVAL};
+use super::{Moved, Node, RETRY_INTERVAL};
+use crate::kept::statistics::Warning;
 use crate::kept::time::TICK;
 
 /// The time between two checks while the stream works.
@@ -20,17 +22,27 @@ const INTERVAL: Duration = Duration::from_secs(2);
 pub(super) struct Watch<'a> {
     node: &'a Node,
     shape: Shape,
+    moved: Option<Moved>,
     /// The value of `--keep-replicas`, until it is applied. It is applied only once, so that nodes with different
     /// values do not keep overwriting each other's setting.
     unapplied_replicas: Option<usize>,
     has_rival: bool,
+    missing_history: Warning,
     /// The last value of the stream's clock, and when this node first saw that value.
     seen: Option<(Served, Instant)>,
 }
 
 impl<'a> Watch<'a> {
-    pub(super) const fn new(node: &'a Node, shape: Shape) -> Self {
-        Self { node, shape, unapplied_replicas: shape.replicas, has_rival: false, seen: None }
+    pub(super) fn new(node: &'a Node, shape: Shape, moved: Option<Moved>) -> Self {
+        Self {
+            node,
+            shape,
+            moved,
+            unapplied_replicas: shape.replicas,
+            has_rival: false,
+            missing_history: Warning::default(),
+            seen: None,
+        }
     }
 
     /// Checks the stream in an endless loop, and logs each new reason why it can't be used.
@@ -61,7 +73,8 @@ impl<'a> Watch<'a> {
         let told = info.state.bytes;
         let added = estimate.saturating_sub(asked_at);
         statistics.bytes.set(estimate.clamp(told, told.saturating_add(added)));
-        let config = self.adjust(info.config).await?;
+        let Info { config, state, .. } = self.adjust(info).await?;
+        self.check_history(state.last_sequence).await?;
         self.keep_time(Instant::now()).await?;
         if !statistics.is_ready() && !self.has_rival {
             let replicas = config.num_replicas;
@@ -86,24 +99,39 @@ impl<'a> Watch<'a> {
     }
 
     /// Corrects the stream's replica count and discard policy, and fails if it can still lose rooms.
-    async fn adjust(&mut self, mut config: Config) -> Result<Config, Fault> {
+    async fn adjust(&mut self, info: Info) -> Result<Info, Fault> {
         let stream = &self.node.stream;
-        if let Some(replicas) = self.unapplied_replicas.filter(|it| *it != config.num_replicas) {
-            match setup::update(stream, "num_replicas", replicas.into()).await {
-                Err(Fault::Refused(error)) => return Err(Fault::Setup(replicas, error)),
-                updated => updated?,
-            }
-            config.num_replicas = replicas;
-        }
+        let info = setup::set_replicas(stream, info, self.unapplied_replicas).await?;
         self.unapplied_replicas = None;
-        setup::check_durability(stream, &config)?;
-        if config.discard != DiscardPolicy::New {
+        setup::check_durability(stream, &info)?;
+        if info.config.discard != DiscardPolicy::New {
             match setup::update(stream, "discard", "new".into()).await {
                 Err(Fault::Refused(error)) => return Err(Fault::Discarding(error)),
                 updated => updated?,
             }
         }
-        Ok(config)
+        Ok(info)
+    }
+
+    /// Fails if the rooms of this node's file have moved to another stream. Begins the history of a stream without one.
+    async fn check_history(&self, last_sequence: u64) -> Result<(), Fault> {
+        let stream = &self.node.stream;
+        let seen = history::read(stream, last_sequence).await?;
+        if let Some(Moved { file, history }) = &self.moved
+            && !seen.has_seen(history)
+        {
+            return Err(Fault::OtherStream(file.clone()));
+        }
+        if !seen.is_empty() {
+            return Ok(());
+        }
+        // A full stream refuses this message, and its rooms must still be readable.
+        if let Err(error) = history::begin(stream).await
+            && self.missing_history.is_due()
+        {
+            warn!(%error, "the stream has no history yet, so each backup keeps the earlier backup too");
+        }
+        Ok(())
     }
 
     /// Advances the stream's clock if it has not changed for a [`TICK`]. That condition keeps the clock from running

@@ -9,23 +9,29 @@ use futures_util::future::join_all;
 use seesaw_protocol::kept::{PIECES, Piece, ROUTE, Request};
 
 use super::file::Folder;
-use super::jetstream::Bus;
+use super::jetstream::{Bus, STREAM, create_stream};
 use super::{Node, decoded, ids, piece, post};
-use crate::nodes::{NATS, start_nats};
-use crate::program::program;
 
-const FILE: &str = "--keep-rooms=rooms";
+pub(super) const FILE: &str = "--keep-rooms=rooms";
 
-fn stream(bus: &Bus) -> String {
+pub(super) fn stream(bus: &Bus) -> String {
     format!("--nats={}", bus.nats.address)
 }
 
+/// The content of a compressed file in `tests/released`.
+fn unpacked(name: &str) -> Vec<u8> {
+    let file = fs::File::open(format!("tests/released/{name}")).expect(name);
+    let mut bytes = Vec::new();
+    GzDecoder::new(file).read_to_end(&mut bytes).expect("it is gzip");
+    bytes
+}
+
 impl Folder {
-    async fn succeeds(&self, words: &str) -> String {
+    pub(super) async fn succeeds(&self, words: &str) -> String {
         self.run(&format!("rooms {words}")).await.expect(words)
     }
 
-    async fn fails(&self, words: &str, cause: &str) {
+    pub(super) async fn fails(&self, words: &str, cause: &str) {
         let error = self.run(&format!("rooms {words}")).await.expect_err(words);
         assert!(error.contains(cause), "{words}: {error}");
     }
@@ -70,87 +76,97 @@ async fn rooms_move_to_a_stream_and_back_and_each_store_keeps_what_it_had() {
 }
 
 #[tokio::test]
-async fn adding_nats_moves_the_rooms_once_and_removing_it_serves_no_outdated_rooms() {
-    let Some(bus) = Bus::start("", "") else { return };
-    let folder = Folder::new();
-    let nats = stream(&bus);
-    let single = folder.start(&[]).await;
-    assert_eq!(single.put(1, piece(1, 5), &[]).await, None);
-    let early = folder.run(&format!("--port=0 {FILE} {nats}")).await;
-    assert!(early.is_err_and(|error| error.contains("stop that server")));
-    single.kill().await;
-
-    let node = folder.start(&[&nats]).await;
-    assert_eq!(node.read(1).await, [piece(1, 5)]);
-    assert_eq!(node.put(1, piece(2, 5), &[1]).await, None);
-    node.kill().await;
-    assert_eq!(folder.start(&[&nats]).await.read(1).await, [piece(2, 5)]);
-
-    let alone = folder.run(&format!("--port=0 {FILE}")).await;
-    assert!(alone.is_err_and(|error| error.contains("have moved to JetStream")));
-    bus.nats.process.kill().expect("it runs");
-    Node::run(program(&[]), &[&format!("--keep-rooms={}", folder.path("rooms").display()), &nats])
-        .await;
-}
-
-#[tokio::test]
-async fn rooms_that_a_released_node_has_only_marked_as_unused_move_too() {
-    let Some(bus) = Bus::start("", "") else { return };
-    let folder = Folder::new();
-    let single = folder.start(&[]).await;
-    assert_eq!(single.put(1, piece(1, 5), &[]).await, None);
-    single.kill().await;
-    let note = "with `--nats` the rooms are in JetStream, and this store is not used";
-    fs::write(folder.path("rooms.unused"), note).expect("it is writable");
-
-    let node = folder.start(&[&stream(&bus)]).await;
-
-    assert_eq!(node.read(1).await, [piece(1, 5)]);
-}
-
-#[tokio::test]
-async fn a_node_does_not_start_while_its_rooms_can_not_move() {
-    let Some(plain) = start_nats(NATS, &[]) else { return };
-    let folder = Folder::new();
-    let single = folder.start(&[]).await;
-    assert_eq!(single.put(1, piece(1, 5), &[]).await, None);
-    single.kill().await;
-
-    let refused = folder.run(&format!("--port=0 {FILE} --nats={}", plain.address)).await;
-
-    assert!(refused.is_err_and(|it| it.contains("must move") && it.contains("--jetstream")));
-    assert_eq!(folder.start(&[]).await.read(1).await, [piece(1, 5)]);
-}
-
-#[tokio::test]
-async fn a_nightly_backup_of_a_lost_store_keeps_the_earlier_backup() {
+async fn a_lost_store_that_a_page_has_refilled_keeps_the_backup_until_it_is_restored() {
     let folder = Folder::new();
     let nightly = format!("back-up {FILE} --replace copy");
     let node = folder.start(&[]).await;
-    for room in 0..6 {
+    for room in [1, 2] {
         assert_eq!(node.put(room, piece(1, 5), &[]).await, None);
     }
     folder.succeeds(&nightly).await;
-    assert_eq!(
-        node.ask(5, &Request { delete: ids(&[1]), ..Request::default() }).await.refusal,
-        None
-    );
-    assert_eq!(folder.succeeds(&nightly).await, "rooms in copy: 5\n");
     let good = folder.read("copy");
     node.kill().await;
 
     fs::remove_file(folder.path("rooms")).expect("it exists");
     let node = folder.start(&[]).await;
-    folder.fails(&nightly, "lacks 5 of the 5 rooms").await;
-    for room in [0, 10, 11, 12, 13, 14] {
-        assert_eq!(node.put(room, piece(1, 5), &[]).await, None);
-    }
-    folder.fails(&nightly, "lacks 4 of the 5 rooms").await;
+    assert_eq!(node.put(1, piece(1, 5), &[]).await, None);
+    folder.fails(&nightly, "with `rooms restore`, or move the backup aside").await;
     assert!(folder.read("copy") == good);
 
     node.kill().await;
     folder.succeeds(&format!("restore {FILE} copy")).await;
-    assert_eq!(folder.succeeds(&nightly).await, "rooms in copy: 10\n");
+    assert_eq!(folder.succeeds(&nightly).await, "rooms in copy: 2\n");
+}
+
+#[tokio::test]
+async fn a_store_whose_rooms_were_all_deleted_replaces_its_backup() {
+    let folder = Folder::new();
+    let nightly = format!("back-up {FILE} --replace copy");
+    let node = folder.start(&[]).await;
+    assert_eq!(node.put(1, piece(1, 5), &[]).await, None);
+    folder.succeeds(&nightly).await;
+
+    let emptying = Request { delete: ids(&[1]), ..Request::default() };
+    assert_eq!(node.ask(1, &emptying).await.refusal, None);
+
+    assert_eq!(folder.succeeds(&nightly).await, "rooms in copy: 0\n");
+}
+
+#[cfg(unix)]
+#[tokio::test]
+async fn a_backup_of_version_0_1_15_is_kept_once_and_the_next_one_is_guarded() {
+    let folder = Folder::new();
+    let nightly = format!("back-up {FILE} --replace copy");
+    let released = unpacked("rooms/back-up-0.1.15.gz");
+    fs::write(folder.path("copy"), &released).expect("it is writable");
+    fs::copy("tests/released/rooms/store", folder.path("rooms")).expect("it exists");
+    let node = folder.start(&[]).await;
+    assert_eq!(node.read(2).await, [piece(1, 7)]);
+
+    let script = format!("seesaw-server rooms {nightly} 2>&1");
+    let first = folder.shell(&script, []).await.expect("it succeeds");
+    let second = folder.shell(&script, []).await.expect("it succeeds");
+
+    assert!(first.contains("kept as copy.old;"), "{first}");
+    assert_eq!(second, "rooms in copy: 2\n");
+    assert!(folder.read("copy.old") == released);
+
+    node.kill().await;
+    fs::remove_file(folder.path("rooms")).expect("it exists");
+    folder.start(&[]).await.kill().await;
+    folder.fails(&nightly, "has not seen").await;
+    folder.succeeds(&format!("restore {FILE} copy.old")).await;
+    super::check_released_rooms(&folder.start(&[]).await).await;
+}
+
+#[cfg(unix)]
+#[tokio::test]
+async fn a_replaced_backup_keeps_its_owner_group_and_mode() {
+    use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
+
+    let folder = Folder::new();
+    let _node = folder.start(&[&format!("--store={}", folder.path("counts").display())]).await;
+    let access = |name| {
+        let file = folder.path(name).metadata().expect("it exists");
+        (file.uid(), file.gid(), file.mode() & 0o777)
+    };
+    for (name, command) in [
+        ("a", "rooms back-up --keep-rooms=rooms --replace"),
+        ("b", "counter export --store=counts"),
+    ] {
+        let nightly = format!("{command} {name}");
+        folder.run(&nightly).await.expect("the store is whole");
+        assert_eq!(access(name).2, 0o600);
+        fs::set_permissions(folder.path(name), PermissionsExt::from_mode(0o640))
+            .expect("it is ours");
+        // Only root may do this. For other users the test covers the mode.
+        let _ = chown(folder.path(name), Some(33), Some(34));
+        let chosen = access(name);
+
+        folder.run(&nightly).await.expect("the store is whole");
+
+        assert_eq!(access(name), chosen, "{nightly}");
+    }
 }
 
 #[cfg(unix)]
@@ -259,8 +275,7 @@ async fn the_stores_and_the_backup_of_version_0_1_5_open_and_restore() {
     };
     let open_and_restore = async |name| {
         let folder = Folder::new();
-        let mut bytes = Vec::new();
-        GzDecoder::new(&*fixture(name)).read_to_end(&mut bytes).expect("it is gzip");
+        let bytes = unpacked(&format!("shopping-list/{name}"));
         fs::write(folder.path("old"), &bytes).expect("it is writable");
         folder.succeeds(&format!("restore {FILE} old")).await;
         check(folder.start(&[]).await).await;
@@ -297,6 +312,33 @@ mod slow {
         assert_eq!(folder.succeeds(&format!("back-up {nats} new")).await, "rooms in new: 0\n");
         drop(bus);
         folder.fails(&nightly, "not connected").await;
+    }
+
+    #[tokio::test]
+    async fn a_stream_that_is_rolled_back_keeps_the_backup_until_it_is_restored() {
+        let Some(bus) = Bus::start("", "") else { return };
+        let folder = Folder::new();
+        let nats = stream(&bus);
+        let nightly = format!("back-up {nats} --replace copy");
+        let node = bus.node(&[]).await;
+        for room in 0..4 {
+            assert_eq!(node.put(room, piece(1, 5), &[]).await, None);
+        }
+        node.kill().await;
+        folder.succeeds(&nightly).await;
+
+        // At first the stream had only the message with its id.
+        let context = bus.context().await;
+        let first = context.get_stream(STREAM).await.expect("it exists").get_raw_message(1).await;
+        let first = first.expect("it stays");
+        context.delete_stream(STREAM).await.expect("it exists");
+        create_stream(&bus.nats, 1, Default::default()).await;
+        bus.publish(&first.subject, &first.payload).await;
+        assert_eq!(bus.node(&[]).await.put(0, piece(1, 5), &[]).await, None);
+
+        folder.fails(&nightly, "has not seen").await;
+        folder.succeeds(&format!("restore {nats} copy")).await;
+        assert_eq!(folder.succeeds(&nightly).await, "rooms in copy: 4\n");
     }
 
     /// Each of four rooms is one piece, which is replaced all the time by a piece that is a byte longer.

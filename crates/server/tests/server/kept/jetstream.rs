@@ -28,6 +28,15 @@ impl Bus {
 
     /// Three servers with the names `n0`, `n1` and `n2`.
     pub(super) async fn cluster(program: &'static str) -> Option<[Self; 3]> {
+        Self::cluster_with(program, "", ["", "", ""]).await
+    }
+
+    /// As [`Bus::cluster`], with `limits` as for [`Bus::start`], and a further configuration for each server.
+    pub(super) async fn cluster_with(
+        program: &'static str,
+        limits: &str,
+        further: [&str; 3],
+    ) -> Option<[Self; 3]> {
         let routes = [(); 3].map(|()| free_address());
         let listed = routes.map(|route| format!("'nats://{route}'")).join(",");
         // With pooled routes, one of three servers that start at the same moment sometimes never joins the others.
@@ -36,7 +45,11 @@ impl Bus {
             let listen = routes[at];
             let cluster =
                 format!("cluster {{ name: c, {pool} listen: '{listen}', routes: [{listed}] }}");
-            Self::start_program(program, "", &format!("server_name: n{at}\n{cluster}"))
+            Self::start_program(
+                program,
+                limits,
+                &format!("server_name: n{at}\n{cluster}\n{}", further[at]),
+            )
         };
         let cluster = [start(0)?, start(1)?, start(2)?];
         // The timeout for a node's start does not allow for the first election among the NATS servers.
@@ -122,8 +135,8 @@ async fn pieces_are_added_read_and_replaced_at_any_node() {
     contract::pieces_are_added_read_and_replaced(&a, &b).await;
     contract::the_largest_piece_is_kept(&a, &b).await;
     assert_eq!(b.put(3, piece(2, 1), &[1]).await, None);
-    // Three rooms, each with its index and one chunk.
-    within(async { while bus.info().await.state.messages != 6 {} }).await;
+    // Three rooms, each with its index and one chunk, and the stream's history.
+    within(async { while bus.info().await.state.messages != 7 {} }).await;
 }
 
 #[tokio::test]
@@ -233,7 +246,8 @@ async fn the_released_messages_open_whole_and_a_forgotten_room_expires() {
     }
     bus.publish("seesaw.kept.served", (18_002 * 86_400).to_string().as_bytes()).await;
     let mut node = bus.node(&["--keep-days=18000"]).await;
-    let left = released.lines().count() as u64 + 1;
+    // The stream's clock and its history are messages too.
+    let left = released.lines().count() as u64 + 2;
     within(async { while bus.info().await.state.messages != left {} }).await;
     node.until_logged("rooms are deleted").await;
     assert_eq!(node.metric("seesaw_kept_expired_total").await, 1);

@@ -1,0 +1,111 @@
+//! The counts in the rows of a store or a backup. They take far less memory than a node with the same rows.
+
+use std::collections::BTreeMap;
+
+use crate::entries::{Entries, Entry};
+use crate::error::RestoreError;
+use crate::ids::Incarnation;
+use crate::io::Row;
+use crate::names::CounterName;
+use crate::rows::{self, Saved};
+use crate::store::Pair;
+use crate::value::Value;
+
+/// The entries of all counters in a store.
+///
+/// P and N of an entry only grow, even when the owner lowers or retires a counter. So a store that has a smaller entry
+/// than its backup has lost counts, whatever the values of its counters are.
+#[derive(Debug)]
+pub struct StoredCounts {
+    /// `None` for an empty store.
+    owner: Option<Incarnation>,
+    counters: BTreeMap<CounterName, Box<[Entry]>>,
+}
+
+impl StoredCounts {
+    /// Reads all rows of a store, in any order.
+    ///
+    /// # Errors
+    /// The rows can't be read.
+    pub fn read(rows: impl IntoIterator<Item = Pair>) -> Result<Self, RestoreError> {
+        let Saved { owner, counters, .. } = Saved::read(rows)?;
+        let counters = counters.into_iter().map(|(name, saved)| {
+            let own = owner.zip(saved.own());
+            (name, joined(saved.entries.into_iter().chain(own)).iter().collect())
+        });
+        Ok(Self { owner, counters: counters.collect() })
+    }
+
+    /// Each counter in order, with its value and its number of entries.
+    pub fn values(&self) -> impl Iterator<Item = (&CounterName, Value, usize)> {
+        let counters = self.counters.iter();
+        counters.map(|(name, entries)| (name, joined(entries.iter().copied()).sum(), entries.len()))
+    }
+
+    /// Whether this store has every count of `other`.
+    #[must_use]
+    pub fn includes(&self, other: &Self) -> bool {
+        self.raised_by(other).next().is_none()
+    }
+
+    /// The entries that change if `other` is merged into this store, with their new values.
+    fn raised_by<'a>(&self, other: &'a Self) -> impl Iterator<Item = (&'a CounterName, Entry)> {
+        other.counters.iter().flat_map(move |(name, entries)| {
+            entries.iter().filter_map(move |&(node, value)| {
+                let held = self.value(name, node);
+                (!value.is_within(held)).then(|| (name, (node, value.join(held))))
+            })
+        })
+    }
+
+    fn value(&self, name: &CounterName, node: Incarnation) -> Value {
+        let mut entries = self.counters.get(name).into_iter().flatten();
+        entries.find(|entry| entry.0 == node).map(|entry| entry.1).unwrap_or_default()
+    }
+}
+
+/// The writes that add the counts of a `backup` to a `store`, which may have no rows. `fresh` is 128 random bits that
+/// were never used before.
+///
+/// A new store gets the id `fresh`, because the backup's node may still run, and other nodes may know counts that it
+/// made after the backup. So does a store if the backup knows more of its own count, which would mask its next counts.
+///
+/// # Errors
+/// The rows can't be read.
+pub fn import(
+    store: Vec<Pair>,
+    backup: Vec<Pair>,
+    fresh: Incarnation,
+) -> Result<Vec<Row>, RestoreError> {
+    let own_keys = store.iter().map(|(key, _)| key).filter(|key| rows::is_own_count(key));
+    let own_keys: Vec<_> = own_keys.cloned().collect();
+    let store = StoredCounts::read(store)?;
+    let mut writes = Vec::new();
+    if store.owner.is_none() {
+        let keys = backup.iter().filter(|(key, _)| rows::is_idempotency(key));
+        writes.extend(keys.map(|(key, used)| (key.clone(), Some(used.clone()))));
+    }
+    let backup = StoredCounts::read(backup)?;
+
+    let is_outdated = store.raised_by(&backup).any(|(_, (node, _))| Some(node) == store.owner);
+    if store.owner.is_none() || is_outdated {
+        writes.push(rows::owner(fresh));
+        // The count of the old id becomes an entry like those of other nodes.
+        writes.extend(own_keys.into_iter().map(|key| (key, None)));
+        for (name, entries) in &store.counters {
+            let own = entries.iter().find(|(node, _)| Some(*node) == store.owner);
+            writes.extend(own.map(|entry| rows::entry(name, *entry)));
+        }
+    }
+    // These come last, because the last write of a row counts.
+    writes.extend(store.raised_by(&backup).map(|(name, entry)| rows::entry(name, entry)));
+    Ok(writes)
+}
+
+fn joined(all: impl Iterator<Item = Entry>) -> Entries {
+    let mut entries = Entries::default();
+    for entry in all {
+        entries.raise(entry);
+    }
+    entries
+}
