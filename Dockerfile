@@ -24,7 +24,7 @@ FROM scratch
 COPY --from=build --chown=65534:65534 /folders /
 COPY --from=build /seesaw-server /seesaw-server
 USER 65534:65534
-ENV SEESAW_METRICS=0.0.0.0:9464 container=oci
+ENV SEESAW_METRICS=0.0.0.0:9464 SEESAW_VOLUME=/data container=oci
 EXPOSE 8080 8080/udp 9464
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=5s --timeout=5s --start-period=1m CMD ["/seesaw-server", "health"]

@@ -30,7 +30,7 @@ COPY --from=files /seesaw-server /seesaw-server
 # Run as the user `nobody`, because the server needs no privileges.
 # It writes only where SEESAW_STORE, SEESAW_KEEP_ROOMS and SEESAW_STATE say.
 USER 65534:65534
-ENV SEESAW_METRICS=0.0.0.0:9464 container=oci
+ENV SEESAW_METRICS=0.0.0.0:9464 SEESAW_VOLUME=/data container=oci
 EXPOSE 8080 8080/udp 9464
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=5s --timeout=5s --start-period=1m CMD ["/seesaw-server", "health"]

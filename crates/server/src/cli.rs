@@ -43,7 +43,7 @@ use crate::logs::{LEVEL, filter};
 use crate::site::allowance::PageAllowance;
 use crate::site::frame_ancestor::FrameAncestor;
 use crate::site::signalling_url::SignallingUrl;
-use crate::system::sandbox;
+use crate::system::{container, sandbox};
 
 /// The options that name files with secrets. These files are read during parsing, so the [`Config`] holds their content
 /// but not their paths.
@@ -159,6 +159,10 @@ pub struct Cli {
     #[command(flatten)]
     proxies: ProxyOptions,
 
+    /// A folder that lasts only if a volume is mounted there; our images name their `/data`
+    #[arg(long, value_name = "DIR", env = "SEESAW_VOLUME", hide = true)]
+    volume: Option<PathBuf>,
+
     #[arg(skip)]
     private_files: Vec<PathBuf>,
 }
@@ -264,8 +268,11 @@ impl Cli {
             stores.extend(paths("keep_rooms"));
         }
         for store in stores {
-            sandbox::check_lasting(&store)
-                .map_err(|cause| command.clone().error(ErrorKind::InvalidValue, cause))?;
+            let refuse = |cause| command.clone().error(ErrorKind::InvalidValue, cause);
+            sandbox::check_lasting(&store).map_err(refuse)?;
+            if let Some(volume) = &cli.volume {
+                container::check_mounted(&store, volume).map_err(refuse)?;
+            }
         }
         Ok((cli, words.warnings))
     }
@@ -662,6 +669,37 @@ mod tests {
             assert!(error.contains("several logins"), "{error}");
             assert!(!error.contains("s3cret"), "{error}");
         }
+    }
+
+    #[test]
+    fn the_advice_for_a_secret_with_a_comment_never_puts_it_on_the_command_line() {
+        for (name, advice) in [
+            ("SEESAW_COUNTER_SECRET", "name that file in SEESAW_COUNTER_SECRET_FILE"),
+            ("SEESAW_TURN_SECRET", "name that file in SEESAW_TURN_SECRET_FILE"),
+            ("SEESAW_NATS_TOKEN", "%23"),
+            ("SEESAW_NATS", "%23"),
+        ] {
+            let error =
+                read(&[], &[(name, "correct horse #7 battery")]).expect_err(name).to_string();
+            assert!(error.contains(advice), "{error}");
+            assert!(!error.contains("`--"), "{error}");
+        }
+        read(&[], &[("SEESAW_NATS", "nats://correct%20horse%20%237@host")]).expect("it is escaped");
+    }
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn only_our_image_refuses_a_store_in_its_folder_without_a_volume() {
+        let image = ("SEESAW_VOLUME", "/unmounted");
+        for option in ["SEESAW_STORE", "SEESAW_KEEP_ROOMS"] {
+            let store = (option, "/unmounted/store");
+            let error = read(&[], &[image, store]).expect_err(option).to_string();
+            assert!(error.contains("--volume seesaw:/unmounted"), "{error}");
+            read(&[], &[("container", "oci"), store]).expect("it is another image");
+        }
+        read(&[], &[image]).expect("it stores nothing");
+        let rooms = ("SEESAW_KEEP_ROOMS", "/unmounted/rooms");
+        read(&["--nats=host"], &[image, rooms]).expect("the rooms are in JetStream");
     }
 
     #[test]

@@ -33,7 +33,7 @@ pub(super) struct Words {
     pub(super) words: Vec<OsString>,
     /// Warnings to log for the operator.
     pub(super) warnings: Vec<String>,
-    /// A variable whose value ends in a comment, and its option.
+    /// A variable whose value ends in a comment, and another way to give that value.
     commented: Option<(String, String)>,
     /// The options that appear on the command line.
     given: BTreeSet<String>,
@@ -123,7 +123,7 @@ impl Words {
             let is_empty = value.to_str().is_some_and(|text| text.chars().all(is_gap));
             if !is_empty && !is_service_link(name, value) {
                 if has_comment(value) && !is_existing_path(option, value) {
-                    self.commented = Some((name.to_owned(), long(option)));
+                    self.commented = Some((name.to_owned(), other_way(option, ours)));
                 }
                 self.variables.insert(long(option), name.to_owned());
                 return self.push(option, value);
@@ -133,10 +133,10 @@ impl Words {
 
     /// Fails if a comment would become part of a value, such as a store's name or a secret.
     pub(super) fn check_comments(&self) -> Result<(), String> {
-        let Some((name, option)) = &self.commented else { return Ok(()) };
+        let Some((name, other_way)) = &self.commented else { return Ok(()) };
         Err(format!(
-            "the value of {name} includes `#` and the text after it; move that comment to a line of its own, or pass \
-             the value with `{option}` if it is no comment"
+            "the value of {name} includes `#` and the text after it; move that comment to a line of its own, or if it \
+             is no comment, {other_way}"
         ))
     }
 
@@ -259,6 +259,20 @@ fn has_comment(value: &OsStr) -> bool {
     let text = value.to_string_lossy();
     // systemd drops the space before `#` after a quoted or empty value.
     [" #", "\t#", "# "].iter().any(|start| text.contains(start))
+}
+
+/// How to give a value with a `#`, which `variable` can't have. Other users can see a secret on the command line.
+fn other_way(option: &Arg, variable: &str) -> String {
+    match variable {
+        "SEESAW_NATS" | "SEESAW_NATS_TOKEN" => {
+            "write the login into the URL in SEESAW_NATS, with %23 for `#` and %20 for a space"
+                .to_owned()
+        }
+        _ if takes(option, &["SECRET"]) => {
+            format!("put the secret into a file, and name that file in {variable}_FILE instead")
+        }
+        _ => format!("pass the value with `{}`", long(option)),
+    }
 }
 
 /// Whether the value is the path of an existing file or folder. Such a value is never normalized.

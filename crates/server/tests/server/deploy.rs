@@ -100,6 +100,7 @@ fn both_images_build_without_buildkit_and_run_the_server_alike() {
     let settings = |file: &str| file.split_once("\nUSER ").expect("a user").1.to_owned();
     assert_eq!(settings(&of_binary), settings(&of_source));
     assert_eq!(settings(&of_binary), settings(&deploy("Containerfile")));
+    assert!(settings(&of_binary).contains(" SEESAW_VOLUME=/data "));
     assert!(of_source.contains(concat!("rust:", env!("CARGO_PKG_RUST_VERSION"), "-")));
 }
 
