@@ -31,19 +31,19 @@ impl CounterAccess {
     /// Refuses a request that does not have the secret.
     pub(super) fn check_owner(&self, headers: &HeaderMap) -> Result<(), Problem> {
         let secret = self.secret.as_ref().ok_or(Problem::NoOwner)?;
-        let given = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
-        match given.and_then(|given| given.split_once(' ')) {
-            Some((scheme, given))
-                if scheme.eq_ignore_ascii_case("bearer") && Secret::of(given) == *secret =>
-            {
-                Ok(())
-            }
+        match bearer(headers) {
+            Some(given) if Secret::of(given) == *secret => Ok(()),
             _ => Err(Problem::NotOwner),
         }
     }
 
-    pub(super) fn may_list_all(&self, headers: &HeaderMap) -> bool {
-        self.is_list_public || self.check_owner(headers).is_ok()
+    /// Whether a request may list all counters. Fails for a wrong secret, whose sender would take a partial list for
+    /// the whole one.
+    pub(super) fn may_list_all(&self, headers: &HeaderMap) -> Result<bool, Problem> {
+        if self.is_list_public || self.check_owner(headers).is_ok() {
+            return Ok(true);
+        }
+        if bearer(headers).is_some() { Err(Problem::PrivateList) } else { Ok(false) }
     }
 
     /// Refuses anything but adding one to a public tally, unless the request has the owner's secret.
@@ -59,6 +59,14 @@ impl CounterAccess {
         }
         self.check_owner(headers).map_err(|_| Problem::Tally)
     }
+}
+
+/// The secret that a request offers. A proxy's login, such as `Basic`, is none.
+fn bearer(headers: &HeaderMap) -> Option<&str> {
+    let value = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
+    // An empty secret, as from a missing file, leaves only the scheme.
+    let (scheme, given) = value.split_once(' ').unwrap_or((value, ""));
+    scheme.eq_ignore_ascii_case("bearer").then_some(given)
 }
 
 /// A name or a pattern in an option.

@@ -66,8 +66,12 @@ const atServer = (path) => new URL(path, new URL(SERVER ?? '', location.href));
 /** @param {string} cause */
 const report = (cause) => console.error(`seesaw-counter: ${cause}`);
 
-/** Whether this page is its author's preview, whose views and presses don't belong at a public server. */
+/**
+ * Whether this page is its author's preview, whose views and presses don't belong at a public server. The page of an
+ * installed app has a local address too, and says so with `data-app`.
+ */
 function isPreview() {
+  if (SCRIPT && isOn(SCRIPT, 'data-app')) return false;
   const { protocol, hostname } = location;
   const isLocal = protocol === 'file:' || (protocol.startsWith('http') && LOOPBACK.test(hostname));
   return isLocal && !LOOPBACK.test(atServer('.').hostname);
@@ -323,7 +327,10 @@ class Client {
     while (hasUnsent(state)) {
       if (!hasMoved) return false;
       const body = JSON.stringify(viewOf(state));
-      const response = await request(this.address, { method: 'POST', body });
+      // The server counts a token only once, so its request may outlive the page. A press has no token before the
+      // first answer, and until then only a later page can send it.
+      const keepalive = state.tokens.length > 0;
+      const response = await request(this.address, { method: 'POST', body, keepalive });
       if ([408, 429].includes(response.status) || response.status >= 500) return false;
       if (!response.ok) {
         const { error, most = Infinity } = await response.json().catch(() => ({}));
@@ -772,7 +779,8 @@ if (!customElements.get('seesaw-counter')) {
     customElements.define('seesaw-counter', Counter);
     watchAddress();
     if (isPreview()) {
-      console.warn(`seesaw-counter: this page is a local preview, so it counts nothing at ${atServer('.')}`);
+      const effect = `this page is a local preview, so it counts nothing at ${atServer('.')}`;
+      console.warn(`seesaw-counter: ${effect}. In an installed app, give the <script> the attribute \`data-app\`.`);
     }
     Client.sendPending();
   } else {

@@ -68,6 +68,11 @@ pub(crate) enum Problem {
     NoOwner,
     #[error("this request needs the header `Authorization: Bearer` with the owner's secret")]
     NotOwner,
+    #[error(
+        "counters made on demand are listed only with the owner's secret in the header `Authorization: Bearer`, or \
+         with `--public-list`"
+    )]
+    PrivateList,
     #[error("`value` is missing, or is not a whole number of at most 15 digits")]
     Value,
     #[error("the table is not text in UTF-8 or UTF-16; save it as \"CSV UTF-8\"")]
@@ -119,7 +124,7 @@ impl Problem {
             | Self::NoFirstCounter
             | Self::Refused(Refusal::UnknownCounter) => StatusCode::NOT_FOUND,
             Self::TooLong(_) => StatusCode::PAYLOAD_TOO_LARGE,
-            Self::NotOwner => StatusCode::UNAUTHORIZED,
+            Self::NotOwner | Self::PrivateList => StatusCode::UNAUTHORIZED,
             Self::Tally | Self::NoOwner => StatusCode::FORBIDDEN,
             Self::Slow => StatusCode::REQUEST_TIMEOUT,
             Self::TooMany(_)
@@ -173,7 +178,7 @@ impl IntoResponse for Problem {
         if let Some(seconds) = self.retry_after() {
             response.headers_mut().insert(header::RETRY_AFTER, seconds.into());
         }
-        if matches!(self, Self::NotOwner) {
+        if self.status() == StatusCode::UNAUTHORIZED {
             response
                 .headers_mut()
                 .insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));

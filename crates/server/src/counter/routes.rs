@@ -211,7 +211,7 @@ async fn list(
             let known = |name| read(name).map_err(|problem| refused.push(problem.json())).ok();
             (names.iter().filter_map(known).collect(), None)
         }
-        Selection::Page { prefix, after, limit } if counting.access.may_list_all(&headers) => {
+        Selection::Page { prefix, after, limit } if counting.access.may_list_all(&headers)? => {
             let node = counting.counter.node();
             page(node.values(&prefix, &after), limit)
         }
@@ -220,6 +220,10 @@ async fn list(
             let is_selected =
                 |name: &&CounterName| name.as_str().starts_with(&prefix) && name.as_str() > &*after;
             let names: BTreeSet<_> = counting.counter.names().iter().filter(is_selected).collect();
+            if names.is_empty() {
+                // The request can only mean private counters, so an empty list would be a wrong answer.
+                return Err(Problem::PrivateList);
+            }
             page(names.into_iter().map(|name| (name, counting.counter.value(name))), limit)
         }
     };

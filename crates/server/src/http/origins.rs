@@ -17,6 +17,7 @@ use axum::response::Response;
 use tower_http::cors::{AllowHeaders, AllowOrigin, CorsLayer};
 use url::Url;
 
+use crate::http::json::JSON;
 use crate::http::refusal::Reason;
 use crate::http::upgrade;
 
@@ -100,8 +101,10 @@ async fn refuse_others(origins: &AllowedOrigins, request: Request, next: Next) -
     let is_unguarded = upgrade::is_wanted(request.headers()) || request.method() == Method::POST;
     if is_unguarded && !origins.allow(request.headers()) {
         let reason = Reason::General("its page's origin is not allowed (--cors-origin)");
-        let text = "Pages of this origin may not do this here.\n";
-        return reason.attach_to((StatusCode::FORBIDDEN, text));
+        // To a page, a response that it may not read looks like a network failure, and it would retry for ever.
+        let readable = [(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*")];
+        let body = r#"{"error":"the server's `--cors-origin` does not allow this page's origin"}"#;
+        return reason.attach_to((StatusCode::FORBIDDEN, readable, JSON, body));
     }
     next.run(request).await
 }

@@ -177,7 +177,11 @@ async fn pages_of_other_origins_can_not_count() {
     let origins = vec!["https://a.example".parse().expect("an origin")];
     let origins = server::AllowedOrigins::only(origins);
     let server = TestServer::start(Config { origins, ..config(folder.path()) });
-    assert_eq!(post(&server, "/counters/world/increment", &foreign, "").await.status, 403);
+    let refusal = post(&server, "/counters/world/increment", &foreign, "").await;
+    assert_eq!(refusal.status, 403);
+    assert_eq!(refusal.header("access-control-allow-origin"), Some("*"));
+    let reading = server.get("/counters/world", &foreign).await;
+    assert_eq!(reading.header("access-control-allow-origin"), None);
     let allowed = [("Origin", "https://a.example")];
     let response = post(&server, "/counters/world/increment", &allowed, "").await;
     let header = response.header("access-control-allow-origin");

@@ -105,6 +105,27 @@ async fn the_path_of_a_viewed_draft_is_listed_only_for_the_owner() {
 }
 
 #[tokio::test]
+async fn a_list_fails_with_a_wrong_secret_or_if_it_could_only_have_private_counters() {
+    let blog = Blog::start().await;
+    for (query, login, status) in [
+        ("prefix=page-", Some("Bearer 0123456789abcdeg"), 401),
+        ("", Some("Bearer 0123456789abcdeg"), 401),
+        ("", Some("Bearer"), 401),
+        ("prefix=page-", None, 401),
+        ("after=world", None, 401),
+        ("", None, 200),
+        ("prefix=wo", None, 200),
+        ("", Some("Basic YW5hOnRlYQ=="), 200),
+        ("names=page-a", Some("Bearer of a proxy"), 200),
+        ("prefix=page-", Some(OWNER[0].1), 200),
+    ] {
+        let headers = Vec::from_iter(login.map(|login| ("Authorization", login)));
+        let list = blog.ask(&format!("GET /counters?{query}"), &headers, "").await;
+        assert_eq!(list.status, status, "{query} with {login:?}");
+    }
+}
+
+#[tokio::test]
 async fn the_owner_imports_sets_and_retires_counters() {
     let blog = Blog::start().await;
     let table = "Path;Views\r\n/茶/;1.200\r\n/茶?a=b;34\r\npage-junk;5\r\npage-old;6\r\n";

@@ -245,6 +245,48 @@ fn a_preview_at_localhost_shows_the_counts_of_a_public_server_and_adds_none() ->
     })
 }
 
+#[test]
+fn an_installed_app_at_localhost_counts_at_a_public_server() -> Result<()> {
+    run_test(async |testbed| {
+        let store = format!("--store={}", testbed.path("counter").display());
+        let server = testbed.start_server(&[store, "--public-tallies=page-*".into()]).await?;
+        let script = format!("{PUBLIC_SERVER}<script data-app data-server=https://public.invalid");
+        let page = LIKES.replace("<script", &script).replace("CONSOLE", "");
+        let app = serve(page.replace("SERVER", server.address())).await?;
+        let [ana] = &testbed.players(["Ana"]).await?;
+        ana.browser().open(&format!("{app}tea")).await?;
+        wait_for_counts(ana, ["1", "0", "0"]).await?;
+
+        ana.browser().script::<()>(PRESS_BOTH, Vec::new()).await?;
+
+        wait_for_counts(ana, ["1", "1", "1"]).await
+    })
+}
+
+#[test]
+fn a_like_from_an_origin_that_is_not_allowed_is_not_shown_as_pressed() -> Result<()> {
+    run_test(async |testbed| {
+        let store = format!("--store={}", testbed.path("counter").display());
+        let origin = "--cors-origin=https://other.invalid".into();
+        let server =
+            testbed.start_server(&[store, "--public-tallies=page-*".into(), origin]).await?;
+        let page = LIKES.replace("<seesaw-counter visit>", "<seesaw-counter>");
+        let blog = serve(page.replace("SERVER", server.address())).await?;
+        let [ana] = &testbed.players(["Ana"]).await?;
+        let browser = ana.browser();
+        for expected in ["403", "CORS", "ERR_FAILED", "--cors-origin"] {
+            browser.ignore_console(expected);
+        }
+        browser.open(&format!("{blog}tea")).await?;
+
+        browser.script::<()>(CONSOLE_TO_TITLE, Vec::new()).await?;
+        browser.script::<()>(PRESS_BOTH, Vec::new()).await?;
+
+        wait_for_console(ana, "does not allow this page's origin").await?;
+        wait_for_button(ana, false).await
+    })
+}
+
 async fn wait_for_button(visitor: &Player, expected: bool) -> Result<()> {
     until(format!("the button to be pressed: {expected}"), async || {
         let is_pressed: bool = visitor.browser().script(PRESSED, Vec::new()).await?;
