@@ -114,7 +114,8 @@ fn a_knock_leaves_the_button_that_closes_the_menu_free() -> Result<()> {
         for size in [(360, 640), (520, 700), (844, 390), (1920, 1080), (1366, 768)] {
             ana.browser().resize(size).await?;
             ana.browser().wait_for_animations().await?;
-            ensure!(ana.browser().script(IS_FREE, vec![]).await?, "it is covered at {size:?}");
+            let is_free: bool = ana.browser().script(IS_FREE, vec![]).await?;
+            ensure!(is_free, "it is covered at {size:?}");
         }
         ana.inspect("3-knock-in-menu").await
     })
