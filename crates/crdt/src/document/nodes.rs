@@ -22,6 +22,7 @@ pub(crate) struct Node {
     pub(crate) label: u32,
     /// For a value or an assignment, a Lamport clock: it is above that of every write which its
     /// writer had seen. For a key, the number of insertions that were replaced on the way to it.
+    /// For an archive, the number of its accounts.
     pub(crate) clock: u32,
     pub(crate) form: Form,
     /// Whether this is a restored key, which stays hidden beside an insertion with a higher clock.
@@ -44,6 +45,16 @@ pub(crate) enum Form {
     Share = 4,
     /// A number that was assigned to a counter.
     Assignment = 5,
+    /// The totals that an assignment to a counter has seen, for later assignments to refer to.
+    Archive = 6,
+    /// An assignment that refers to an archive.
+    ShortAssignment = 7,
+}
+
+impl Form {
+    pub(crate) fn is_assignment(self) -> bool {
+        matches!(self, Self::Assignment | Self::ShortAssignment)
+    }
 }
 
 impl Node {

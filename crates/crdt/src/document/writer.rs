@@ -159,7 +159,7 @@ impl<'a> Writer<'a> {
         for &parent in parents {
             for node in self.tree.children().field(parent, label) {
                 // An assignment to a counter leaves its shares alone.
-                if form != Form::Assignment || node.form == Form::Assignment {
+                if !form.is_assignment() || node.form.is_assignment() {
                     self.replace(node, origin);
                     clock = clock.max(node.clock);
                 }

@@ -1,5 +1,7 @@
 //! A number to which all replicas add.
 
+mod accounts;
+mod archive;
 mod ledger;
 mod restore;
 
@@ -23,7 +25,8 @@ use crate::document::{
 /// replicas pick the same one.
 ///
 /// A counter keeps about 10 bytes for each writer that has added to it, and about 25 once it was
-/// assigned, until its row or key is removed.
+/// assigned, until its row or key is removed. An assignment sends only the writers that have added
+/// lately.
 ///
 /// ```
 /// use delta_crdt::{Counter, Error, document::Document};

@@ -6,7 +6,7 @@ use delta_crdt::{Counter, Map};
 use proptest::prelude::{any, proptest};
 
 use super::concurrency::{page_after, race};
-use super::{Dice, Page};
+use super::{Dice, Page, bytes};
 
 fn set(number: i64) -> impl Fn(&mut Counter) {
     move |counter| *counter = number.into()
@@ -98,6 +98,73 @@ fn a_counter_does_not_grow_with_its_resets() {
     }
 
     assert!(page.tree().size() < 40, "{}", page.tree().size());
+}
+
+/// Each page load adds 1, and every tenth resets the counter. Returns the last page, and the most
+/// bytes that a reset has sent.
+fn reset_regularly(writers: impl Iterator<Item = u64>) -> (Page<Counter>, usize) {
+    let mut page = Page::<Counter>::new(0);
+    let mut largest = 0;
+    for (load, writer) in (1..).zip(writers) {
+        page.writer = writer;
+        page.edit(|counter| counter.add(1));
+        if load % 10 == 0 {
+            page.edit(reset);
+            largest = largest.max(bytes(&page.delta).len());
+        }
+    }
+    (page, largest)
+}
+
+#[test]
+fn a_reset_sends_only_the_writers_that_have_added_lately() {
+    let mut dice = Dice(1);
+    let (page, largest) = reset_regularly((0..500).map(|_| dice.below(usize::MAX) as u64));
+
+    assert_eq!(page.fork::<Counter>(1).state().value(), 0);
+    assert!(largest < 800, "{largest}");
+}
+
+#[test]
+fn an_archived_writer_can_still_add_and_undo() {
+    let mut ana = page_after(|counter: &mut Counter| counter.add(100));
+    ana.edit(|counter| counter.add(5));
+    let (mut ben, _) = reset_regularly(2..102);
+    ben.pull(&ana);
+    for writer in 200..240 {
+        ben.writer = writer;
+        ben.edit(|counter| counter.add(1));
+        ben.edit(reset);
+    }
+    let [mut adds, mut undoes] = [ana.clone(), ana];
+
+    adds.edit(|counter| counter.add(1));
+    adds.pull(&ben);
+    undoes.undo();
+    undoes.pull(&ben);
+
+    assert_eq!(adds.state().value(), 1);
+    assert_eq!(undoes.state().value(), 0);
+}
+
+#[test]
+fn archives_do_not_grow_with_the_resets_and_undos_of_the_same_writers() {
+    let (mut page, _) = reset_regularly(1..=80);
+    let mut sizes = Vec::new();
+
+    for round in 0..12 {
+        // Half of the writers pause in each round.
+        for writer in (1..=80).filter(|it| it % 2 == round % 2) {
+            page.writer = writer;
+            page.edit(|counter| counter.add(1));
+        }
+        page.edit(reset);
+        page.undo();
+        page.edit(reset);
+        sizes.push(page.tree().size());
+    }
+
+    assert!(sizes[11] <= sizes[3], "{sizes:?}");
 }
 
 /// An assignment sets this many times its index in the log. All additions together stay far below
@@ -196,19 +263,23 @@ fn edit(
     Step { starts: [index].into(), ends }
 }
 
-fn run(mut dice: Dice) {
+/// A page that `reloads` takes a new writer id now and then, so that the counter gets archives.
+fn run(mut dice: Dice, steps: usize, reloads: bool) {
     let mut pages = [0, 7, u64::MAX].map(Page::<Counter>::new);
     let mut models: [Model; 3] = Default::default();
     let mut stacks: [[Vec<Step>; 2]; 3] = Default::default();
     // The index 0 stands for no assignment.
     let mut log = vec![Operation::Add(0)];
 
-    for time in 0..150 {
+    for time in 0..steps {
         let [one, other] = [dice.below(3), dice.below(3)];
         let (other_page, other_model) = (pages[other].clone(), models[other].clone());
         let page = &mut pages[one];
         let model = &mut models[one];
         let [done, undone] = &mut stacks[one];
+        if reloads && dice.below(2) == 0 {
+            page.writer = 100 + time as u64;
+        }
         match dice.below(10) {
             0 | 1 => {
                 assert_eq!(page.undo(), !done.is_empty());
@@ -231,6 +302,8 @@ fn run(mut dice: Dice) {
         }
         model.check(&log, page.state().value());
     }
+    let format = serde_json::json!(pages[0].tree())[0].clone();
+    assert!(!reloads || format == 3, "the run has made no archive");
 }
 
 proptest! {
@@ -238,6 +311,13 @@ proptest! {
 
     #[test]
     fn a_counter_shows_what_the_model_shows(seed in any::<u64>()) {
-        run(Dice(seed));
+        run(Dice(seed), 150, false);
+    }
+}
+
+#[test]
+fn a_counter_with_archives_shows_what_the_model_shows() {
+    for seed in 0..4 {
+        run(Dice(seed), 600, true);
     }
 }

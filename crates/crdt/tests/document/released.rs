@@ -28,6 +28,9 @@ const TRIP_2_DELTA: &str = include_str!("released/trip-delta-0.1.15.txt");
 /// Triples of lines: the tree, its backup and the state after a random history with restores.
 const FOLDERS_2: &str = include_str!("released/folders-0.1.15.txt");
 
+/// A counter in format 3. Each of 85 writers has added 1, and every tenth has then reset it.
+const COUNTER_3: &str = include_str!("released/counter-0.1.16.txt");
+
 /// A register with units and empty arrays.
 const UNITS: &str = include_str!("released/units-0.1.15.txt");
 
@@ -208,4 +211,14 @@ fn a_value_with_units_keeps_its_released_bytes() {
     page.edit(|it| it.set(((), Vec::<u8>::new(), Some(()), None::<u8>, json)));
 
     assert_eq!(serde_json::to_string(page.tree()).unwrap(), UNITS.trim_end());
+}
+
+#[test]
+fn a_counter_with_archives_opens_with_its_value() {
+    assert!(COUNTER_3.starts_with("[3,"));
+
+    let page = open::<Counter>(COUNTER_3, 99);
+
+    assert!(!page.document.has_unreadable());
+    assert_eq!(page.state().value(), 5);
 }

@@ -183,7 +183,7 @@ fn the_encoding_is_that_of_the_golden_vector() {
 fn another_format_and_impossible_trees_are_refused() {
     let refused: [(&str, &[u8]); 9] = [
         ("nothing", &[]),
-        ("another format", &[3, 0]),
+        ("another format", &[4, 0]),
         ("an unknown form", &[2, 1, 1, 4, 3, 1, 0, 0, 0, 0, 0, 0, 6, 0]),
         ("the root as an origin", &[2, 1, 1, 4, 3, 1, 0, 0, 0, 0, 0, 0, 16, 0, 0]),
         ("more writers than bytes", &[1, 0xff, 0xff, 0xff, 0xff, 0x0f]),

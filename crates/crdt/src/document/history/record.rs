@@ -39,6 +39,8 @@ pub(in crate::document) struct Record {
 impl Record {
     /// Records the change that has made `tree`.
     pub(in crate::document) fn new(mut diff: Diff, intent: Intent, tree: &Tree) -> Self {
+        // Others may come to rely on an archive, so no undo removes it on its own.
+        diff.added.retain(|node| node.form != Form::Archive || node.is_copy());
         let mut removed_copies = ByDot::new();
         for node in &mut diff.removed {
             if let Some(returning) = intent.returning.get(node.dot) {
@@ -210,7 +212,8 @@ fn kept(added: &[&Node], own: &Dots, tree: &Tree) -> ByDot {
 
 /// The origins of the added rows and keys below which others have written. A move does not count.
 fn in_use(added: &[&Node], own: &Dots, tree: &Tree) -> Dots {
-    let is_foreign = |node: &Node| !own.contains(node.origin) && node.label != Kind::Move as u32;
+    let is_write = |node: &Node| node.label != Kind::Move as u32 && node.form != Form::Archive;
+    let is_foreign = |node: &Node| !own.contains(node.origin) && is_write(node);
     let mut in_use = Dots::default();
     for &node in added {
         if !tree.children().below(Span::of(node.dot)).any(is_foreign) {

@@ -5,18 +5,22 @@
 //! winner's number, plus what each account has gained since.
 //!
 //! ```text
-//! share      = zigzag(total) first
-//! assignment = zigzag(number) (writer first version zigzag(total))*
+//! share            = zigzag(total) first
+//! assignment       = zigzag(number) accounts
+//! short assignment = zigzag(number) listing
 //! ```
 //!
 //! All numbers are varints. An assignment never removes a share, so its undo loses no addition.
 
 use alloc::vec::Vec;
 
+use super::{
+    accounts::{Account, Accounts, Writers},
+    archive::{self, Archives, Listing},
+};
 use crate::{
     document::{
         Visit,
-        chunks::{Chunks, Cursor},
         dots::{Dot, Dots, Span},
         nodes::{Form, Node},
         varint::{put, take, unzigzag, zigzag},
@@ -29,41 +33,31 @@ use crate::{
 #[derive(Default)]
 pub(super) struct Ledger {
     accounts: Accounts,
-    assignment: Assignment,
-}
-
-#[derive(Default)]
-struct Assignment {
+    /// The number of the winning assignment, and the accounts as its writer saw them.
     number: i64,
     observed: Accounts,
 }
 
-/// In the order of their writers, and then of their first shares.
-#[derive(Default)]
-struct Accounts(Chunks<Account>);
-
-#[derive(Clone, Copy)]
-struct Account {
-    writer: u64,
-    /// The number in the dot of the account's first share, or 0 for the writer's legacy shares.
-    first: u32,
-    /// The number in the origin of the share with this total.
-    version: u32,
-    total: i64,
+struct Assignment {
+    number: i64,
+    listing: Listing,
 }
 
 impl Ledger {
     pub(super) fn read(nodes: &[&Node], report_unreadable: &dyn Fn(&Node)) -> Self {
         let mut ledger = Self::default();
-        let mut winner = None::<&Node>;
+        let mut archives = Archives::default();
+        let mut winner = None::<(&Node, Assignment)>;
         let mut counted = Dots::default();
         for (index, &node) in nodes.iter().enumerate() {
-            if node.form == Form::Assignment {
-                match Assignment::decode(&node.value) {
-                    Some(assignment) if winner.is_none_or(|it| it.rank() < node.rank()) => {
-                        winner = Some(node);
-                        ledger.assignment = assignment;
-                    }
+            if node.form == Form::Archive {
+                archives.add(node);
+                continue;
+            }
+            if node.form.is_assignment() {
+                let wins = winner.as_ref().is_none_or(|(it, _)| it.rank() < node.rank());
+                match Assignment::decode(node) {
+                    Some(assignment) if wins => winner = Some((node, assignment)),
                     Some(_) => {}
                     None => report_unreadable(node),
                 }
@@ -80,22 +74,27 @@ impl Ledger {
                 ledger.accounts.add_up(account);
             }
         }
+        if let Some((_, Assignment { number, listing })) = winner {
+            let (Ok(observed) | Err(observed)) = archives.resolve(listing);
+            ledger.number = number;
+            ledger.observed = observed;
+        }
         ledger
     }
 
     pub(super) fn sum(&self) -> i128 {
-        let gain = |account: &Account| match self.assignment.observed.get(account) {
+        let gain = |account: Account| match self.observed.get(account) {
             None => account.total.into(),
             Some(observed) if account.version <= observed.version => 0,
             Some(observed) => i128::from(account.total) - i128::from(observed.total),
         };
-        i128::from(self.assignment.number) + self.accounts.0.iter().map(gain).sum::<i128>()
+        i128::from(self.number) + self.accounts.iter().map(gain).sum::<i128>()
     }
 
     /// Lets the next assignment also replace all that another ledger knows of.
     pub(super) fn observe(&mut self, other: &Self) {
-        for &account in other.accounts.0.iter().chain(other.assignment.observed.0.iter()) {
-            self.assignment.observed.keep_latest(account);
+        for account in other.accounts.iter().chain(other.observed.iter()) {
+            self.observed.keep_latest(account);
         }
     }
 
@@ -103,12 +102,25 @@ impl Ledger {
     pub(super) fn assign(self, parents: &[Dot], label: u32, writer: &Writer<'_>, number: i128) {
         let Ok(number) = i64::try_from(number) else { return writer.fail(Error::Overflow) };
         // The earlier assignment may have seen shares that have not arrived here.
-        let mut observed = self.assignment.observed;
-        for &account in self.accounts.0.iter() {
+        let mut observed = self.observed.clone();
+        for account in self.accounts.iter() {
             observed.keep_latest(account);
         }
-        let bytes = Assignment { number, observed }.encode();
-        writer.assign(parents, label, Form::Assignment, &bytes);
+        let listing = match *parents {
+            [parent] => archive::list(&observed, &self.observed, (parent, label), writer),
+            // A concurrent removal of one parent would take its archives along.
+            _ => None,
+        };
+
+        let mut bytes = Vec::new();
+        put(&mut bytes, zigzag(number));
+        if let Some(listing) = listing {
+            listing.encode(&mut bytes);
+            writer.assign(parents, label, Form::ShortAssignment, &bytes);
+        } else {
+            observed.encode(Writers::Whole, &mut bytes);
+            writer.assign(parents, label, Form::Assignment, &bytes);
+        }
     }
 }
 
@@ -145,82 +157,14 @@ fn is_replaced(share: &Node, next: Option<&&Node>) -> bool {
     })
 }
 
-impl Account {
-    /// A legacy share has only a total.
-    fn of_share(node: &Node) -> Option<Self> {
-        let mut bytes = &*node.value;
-        let total = unzigzag(take(&mut bytes)?);
-        let first = match node.form {
-            Form::Legacy => 0,
-            Form::Share => take(&mut bytes)?.try_into().ok()?,
-            _ => return None,
-        };
-        let account =
-            Self { writer: node.origin.writer, first, version: node.origin.number, total };
-        bytes.is_empty().then_some(account)
-    }
-
-    fn id(&self) -> (u64, u32) {
-        (self.writer, self.first)
-    }
-}
-
-impl Accounts {
-    fn get(&self, account: &Account) -> Option<&Account> {
-        self.0.get(self.seek(account)).filter(|other| other.id() == account.id())
-    }
-
-    fn keep_latest(&mut self, account: Account) {
-        let known = self.entry(account);
-        if known.version < account.version {
-            *known = account;
-        }
-    }
-
-    /// A writer can have a legacy share in each insertion of a key, and they all count.
-    fn add_up(&mut self, account: Account) {
-        let known = self.entry(Account { total: 0, ..account });
-        known.total = known.total.saturating_add(account.total);
-        known.version = known.version.max(account.version);
-    }
-
-    /// The account with the same id, which is this one if there was none.
-    fn entry(&mut self, account: Account) -> &mut Account {
-        let mut at = self.seek(&account);
-        if self.0.get(at).is_none_or(|other| other.id() != account.id()) {
-            at = self.0.insert(at, account);
-        }
-        self.0.get_mut(at).expect("the account was found or inserted")
-    }
-
-    fn seek(&self, account: &Account) -> Cursor {
-        self.0.seek(&|other| other.id() < account.id())
-    }
-}
-
 impl Assignment {
-    fn encode(&self) -> Vec<u8> {
-        let mut bytes = Vec::new();
-        put(&mut bytes, zigzag(self.number));
-        for account in self.observed.0.iter() {
-            put(&mut bytes, account.writer);
-            put(&mut bytes, account.first.into());
-            put(&mut bytes, account.version.into());
-            put(&mut bytes, zigzag(account.total));
-        }
-        bytes
-    }
-
-    fn decode(mut bytes: &[u8]) -> Option<Self> {
+    fn decode(node: &Node) -> Option<Self> {
+        let mut bytes = &*node.value;
         let number = unzigzag(take(&mut bytes)?);
-        let mut observed = Accounts::default();
-        while !bytes.is_empty() {
-            let writer = take(&mut bytes)?;
-            let first = take(&mut bytes)?.try_into().ok()?;
-            let version = take(&mut bytes)?.try_into().ok()?;
-            let total = unzigzag(take(&mut bytes)?);
-            observed.keep_latest(Account { writer, first, version, total });
-        }
-        Some(Self { number, observed })
+        let listing = match node.form {
+            Form::ShortAssignment => Listing::decode(bytes)?,
+            _ => Listing::whole(Accounts::decode(Writers::Whole, bytes)?),
+        };
+        Some(Self { number, listing })
     }
 }
