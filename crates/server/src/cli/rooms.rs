@@ -24,7 +24,7 @@ pub(crate) struct BackUpOptions {
     keep_rooms: Option<PathBuf>,
     /// The new file, or `-` for standard output
     copy: PathBuf,
-    /// Replace an earlier backup of this name, once the new one is whole
+    /// Replace an earlier backup of this name, if the store has seen all that the backup has
     #[arg(long)]
     replace: bool,
     #[command(flatten)]

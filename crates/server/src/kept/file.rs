@@ -176,6 +176,10 @@ impl FileStore {
     }
 
     /// Opens and checks the store for a command, which adds or reads rooms. Afterwards its history covers all its rooms.
+    #[expect(
+        clippy::redundant_closure_for_method_calls,
+        reason = "the method's path fixes the tables' lifetime"
+    )]
     pub(super) fn open_whole(path: PathBuf) -> Result<Self, RoomsError> {
         let mut store = Self::open(path)?;
         store.change(|tables| tables.adopt_rooms())?;

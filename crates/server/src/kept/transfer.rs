@@ -94,7 +94,7 @@ pub(super) fn move_to_stream(
     settings: &Settings,
 ) -> Result<Option<History>, RoomsError> {
     let has_content = file.metadata().is_ok_and(|it| it.is_file() && it.len() > 0);
-    match note::read(file)? {
+    match note::read(file) {
         Some(Note::Moved(history)) => return Ok(Some(history)),
         _ if !has_content => return Ok(None),
         Some(Note::Vague) => {

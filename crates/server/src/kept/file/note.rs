@@ -19,18 +19,14 @@ const HEADING: &str =
 
 pub(in crate::kept) enum Note {
     Moved(History),
-    /// A note with any other text, as versions up to 0.1.15 wrote. It does not say where the rooms are.
+    /// A note that does not say where the rooms are: it is unreadable, or has a text of the versions up to 0.1.15.
     Vague,
 }
 
 /// The note of a store, if there is one.
-pub(in crate::kept) fn read(store: &Path) -> Result<Option<Note>, RoomsError> {
-    if !exists(store) {
-        return Ok(None);
-    }
-    let note = path(store);
-    let bytes = fs::read(&note).map_err(|error| Fault::Io(error).at(&note));
-    Ok(Some(decode(&bytes?).map_or(Note::Vague, Note::Moved)))
+pub(in crate::kept) fn read(store: &Path) -> Option<Note> {
+    let history = fs::read(path(store)).ok().and_then(|bytes| decode(&bytes));
+    exists(store).then(|| history.map_or(Note::Vague, Note::Moved))
 }
 
 fn decode(bytes: &[u8]) -> Option<History> {
