@@ -52,6 +52,12 @@ impl Delta {
         }
     }
 
+    /// Drops everything but the entries of rounds.
+    pub(crate) fn retain_rounds(&mut self) {
+        self.room = RoomDelta::default();
+        self.stage = None;
+    }
+
     /// Drops the rounds that have no entries.
     pub fn drop_empty_rounds(&mut self) {
         self.rounds.retain(|round| !round.is_empty());

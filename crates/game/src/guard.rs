@@ -1,6 +1,8 @@
 //! Access control: which player may write which part of the state. A host checks every delta of a guest with
-//! [`Guard::admit`] before it merges it. The guard drops the entries that the guest may not write, or refuses the whole
-//! delta.
+//! [`Guard::admit`] before it merges it. The guard drops the entries that the guest may not write.
+//!
+//! Commitments, counts and seals prove themselves, so the plausible ones are kept whoever brings them, and whatever else
+//! the delta holds. The sender may be the last page that has them.
 //!
 //! The host makes a newcomer a member before it accepts anything else from it. After that the newcomer may send only
 //! entries that carry their own proof: profiles, commitments, counts and seals. The checks in the other direction are
@@ -47,7 +49,7 @@
 
 use core::time::Duration;
 
-use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
 use seesaw_room::RefusalReason;
@@ -89,7 +91,7 @@ pub struct Guard<'a> {
     /// The game's time by the most advanced clock that the host has followed ([`Clock::latest`](seesaw_room::Clock::latest)).
     pub now: RoomTime,
     /// The guest at the other end of the link.
-    pub guest: Replica,
+    pub guest: PlayerId,
     /// Whether another guest is connected.
     pub has_others: bool,
     /// Returns how long a player was disconnected before this host's group began the running round. In that time the
@@ -102,23 +104,15 @@ impl Guard<'_> {
     ///
     /// # Errors
     ///
-    /// A [`RefusalReason`] if the delta holds something that no honest guest sends. Nothing of it may be
-    /// merged then.
+    /// A [`RefusalReason`] if the delta held something that no honest guest sends. What is left of the delta is to be
+    /// merged all the same.
     pub fn admit(&self, delta: &mut Delta, delivery: Delivery) -> Result<(), RefusalReason> {
-        let has_host_only_entries = delta.room.claim.is_some()
-            || delta.stage.is_some()
-            || !delta.room.members.is_empty()
-            || !delta.room.removals.is_empty();
-        if has_host_only_entries && delivery != Delivery::CatchUp {
-            return Err(RefusalReason::HostOnly);
-        }
-        // A profile is signed by its player, so a guest may include other players' profiles in the answer to a pull.
-        let is_foreign = |(player, _): &(PlayerId, _)| *player != self.guest.player;
-        if !delivery.answers_pull() && delta.room.profiles.iter().any(is_foreign) {
-            return Err(RefusalReason::ForeignProfile);
+        let mut verdict = self.check_rights(delta, delivery);
+        if verdict.is_err() {
+            delta.retain_rounds();
         }
 
-        self.held.room().screen_from_guest(&mut delta.room, self.term, self.guest.player);
+        self.held.room().screen_from_guest(&mut delta.room, self.term, self.guest);
         let Delta { room, stage, rounds } = delta;
         if stage.as_ref().is_some_and(|record| !self.is_stage_credible(record)) {
             *stage = None;
@@ -128,12 +122,30 @@ impl Guard<'_> {
         let is_member = |player: PlayerId| self.held.room().remembers_with(&room.members, player);
         let Some(merged_stage) = stage.as_ref().max(self.held.stage()) else {
             rounds.clear();
-            return Ok(());
+            return verdict;
         };
         for round in rounds.iter_mut() {
-            self.screen_round(merged_stage, round, delivery, &is_member)?;
+            let round_verdict = self.screen_round(merged_stage, round, delivery, &is_member);
+            verdict = verdict.and(round_verdict);
         }
         delta.drop_empty_rounds();
+        verdict
+    }
+
+    /// Checks that the guest may send the delta's stage and its entries of the room.
+    fn check_rights(&self, delta: &Delta, delivery: Delivery) -> Result<(), RefusalReason> {
+        let has_host_only_entries = delta.room.claim.is_some()
+            || delta.stage.is_some()
+            || !delta.room.members.is_empty()
+            || !delta.room.removals.is_empty();
+        if has_host_only_entries && delivery != Delivery::CatchUp {
+            return Err(RefusalReason::HostOnly);
+        }
+        // A profile is signed by its player, so a guest may include other players' profiles in the answer to a pull.
+        let is_foreign = |(player, _): &(PlayerId, _)| *player != self.guest;
+        if !delivery.answers_pull() && delta.room.profiles.iter().any(is_foreign) {
+            return Err(RefusalReason::ForeignProfile);
+        }
         Ok(())
     }
 
@@ -154,15 +166,6 @@ impl Guard<'_> {
             return if answers_pull { Ok(()) } else { Err(RefusalReason::Untimely) };
         }
 
-        // A guest may forward the entries of other players only if the host has asked for them.
-        let is_own = |replica| self.is_guests_own(replica);
-        let are_all_own = delta.commitments.iter().all(|commitment| is_own(commitment.replica))
-            && delta.counts.iter().all(|count| is_own(count.replica))
-            && delta.seals.iter().all(|seal| is_own(seal.replica));
-        if !answers_pull && !are_all_own {
-            return Err(RefusalReason::ForeignEntry);
-        }
-
         delta.retain_members(is_member);
         let mut verdict = Ok(());
         pace::retain_counts(delta, &mut |count, accepted_counts| {
@@ -170,7 +173,8 @@ impl Guard<'_> {
             // A count that is too high is always dropped, but the guest is blamed only for its own counts, and not in a
             // catch-up. This host's clock stops while its machine sleeps, so a returning guest may have played for
             // longer than that clock shows.
-            let is_responsible = is_own(count.replica) && delivery != Delivery::CatchUp;
+            let is_responsible =
+                count.replica.player == self.guest && delivery != Delivery::CatchUp;
             if is_responsible && verdict.is_ok() {
                 verdict = pace_check;
             }
@@ -191,12 +195,6 @@ impl Guard<'_> {
         record.term < self.term
             && (is_match_near || !self.has_others)
             && plausible::is_stage_possible(record, trusted_time)
-    }
-
-    /// Whether `replica` is the guest's present incarnation or an earlier one. Earlier ones are included because a
-    /// guest that leaves sends all its counts of the running round unasked, also those from before a reload.
-    fn is_guests_own(&self, replica: Replica) -> bool {
-        replica.player == self.guest.player && replica.incarnation <= self.guest.incarnation
     }
 
     /// Checks that a player's presses in a round, summed over its incarnations, are humanly possible in the elapsed

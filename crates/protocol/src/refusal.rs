@@ -37,9 +37,6 @@ pub enum RefusalReason {
     /// The sender is new, and does not know the room's invite code.
     #[error("old link")]
     Uninvited,
-    /// A guest wrote another player's entry of the application.
-    #[error("another player's entry")]
-    ForeignEntry,
     /// A guest wrote what only a host writes (such as a member or a removal), or claimed a term that it
     /// can't have.
     #[error("only a host may write this")]

@@ -3,10 +3,10 @@
 
 use seesaw_proof::chain::Element;
 use seesaw_protocol::peer::Channel;
-use seesaw_room::{Application as _, LinkId, RefusalReason, Relation, Room};
+use seesaw_room::{Application as _, LinkId, Peer, RefusalReason, Relation, Room};
 
 use super::game::Game;
-use super::replication::{Origin, StartedOver, leads_to_host};
+use super::replication::{Origin, Screened, StartedOver, leads_to_host};
 use crate::delta::{Delta, LiveCount, Section};
 use crate::event::GameEvent;
 use crate::guard::Delivery;
@@ -167,37 +167,47 @@ impl Game {
         origin: Origin,
         delta: &mut Delta,
     ) -> RoutingResult {
-        let has_false_proof = match room.role().relation_to(origin.link) {
-            Relation::Host => self.merge_from_host(room, origin.link, delta),
-            Relation::Guest => self.merge_from_guest(room, origin, delta)?,
-            Relation::Other if leads_to_host(origin.link, &room.view()) => {
+        let link = origin.link;
+        match room.role().relation_to(link) {
+            Relation::Guest => self.merge_from_guest(room, origin, delta),
+            Relation::Host => self.merge_from_host(room, link, delta),
+            Relation::Other if leads_to_host(link, &room.view()) => {
                 // The host may leave before it can be asked again, so its presses count on a spare link too. Nothing
                 // else does, because the room acts on a new term or a removal only if it comes on the followed link.
-                let rounds = core::mem::take(&mut delta.rounds);
-                *delta = Delta { rounds, ..Delta::default() };
-                self.merge_from_host(room, origin.link, delta)
+                delta.retain_rounds();
+                self.merge_from_host(room, link, delta)
             }
-            // The peer is neither this player's host nor its guest: this is a standby link to or from the successor, or
-            // the host is changing. The delta is ignored, and anti-entropy repairs the loss.
-            Relation::Other => false,
-        };
+            Relation::Other => self.merge_from_other(room, link, delta),
+        }
+    }
+
+    /// Merges the counts of a peer on a standby link, or of one that has begun to host before this page knows it. That
+    /// peer may be about to leave, with presses that no other page has.
+    fn merge_from_other(
+        &mut self,
+        room: &mut Room,
+        link: LinkId,
+        delta: &mut Delta,
+    ) -> RoutingResult {
+        self.replication.screen_from_other(link, delta, &room.view());
+        let has_false_proof = self.merge_delta(room, delta, Some(link));
         if has_false_proof {
-            room.charge_false_proofs(origin.link, origin.delivery.answers_pull())?;
+            // The peer may hold other commitments than this page.
+            room.charge_false_proofs(link)?;
         }
         Ok(())
     }
 
-    /// As the host: merges the entries that the guest may write. Returns whether any had a false proof.
+    /// As the host: merges the entries that the guest may write.
     fn merge_from_guest(
         &mut self,
         room: &mut Room,
         origin: Origin,
         delta: &mut Delta,
-    ) -> Result<bool, RefusalReason> {
+    ) -> RoutingResult {
         let is_waking = room.is_waking();
-        let (view, out) = room.split();
-        let must_call_again =
-            self.replication.screen_from_guest(origin, delta, is_waking, &view, out)?;
+        let Screened { must_call_again, verdict } =
+            self.replication.screen_from_guest(origin, delta, is_waking, &room.view());
 
         // A returning guest may report the stage of a partitioned group. The merge keeps only the greater of the two
         // groups' stages. The other one is saved first, because its players may have to be added to the round.
@@ -217,12 +227,27 @@ impl Game {
         if must_call_again {
             self.call_again(room);
         }
-        Ok(has_false_proof)
+
+        if has_false_proof {
+            room.charge_false_proofs(origin.link)?;
+            // An answer and a rival host's delta include other players' entries, with which an honest peer may have been
+            // deceived.
+            let is_rival = room.view().peers.get(origin.link).is_some_and(Peer::claims_to_host);
+            if !origin.delivery.answers_pull() && !is_rival {
+                return Err(RefusalReason::FalseProof);
+            }
+        }
+        verdict
     }
 
     /// As a guest: merges every entry of the host that can be true. Impossible entries are dropped and reported to the
-    /// shell, but the link stays open. Returns whether any entry had a false proof.
-    fn merge_from_host(&mut self, room: &mut Room, link: LinkId, delta: &mut Delta) -> bool {
+    /// shell, but the link stays open. A false proof is refused.
+    fn merge_from_host(
+        &mut self,
+        room: &mut Room,
+        link: LinkId,
+        delta: &mut Delta,
+    ) -> RoutingResult {
         let has_lied_about_room = room.screen_from_host(self.state(), &mut delta.room);
         let (view, out) = room.split();
         let has_lied_about_game = self.replication.screen_from_host(delta, &view);
@@ -238,6 +263,6 @@ impl Game {
             let running_round = self.replication.state().round_span().map(|span| span.round);
             self.reveal_hidden_presses(room, running_round);
         }
-        has_false_proof
+        if has_false_proof { Err(RefusalReason::FalseProof) } else { Ok(()) }
     }
 }

@@ -30,7 +30,7 @@ use crate::stage::RoundId;
 use crate::state::{GameState, Span, following_round};
 use crate::writer::Writer;
 use absences::Absences;
-pub(super) use admission::{Origin, leads_to_host};
+pub(super) use admission::{Origin, Screened, leads_to_host};
 use anti_entropy::AntiEntropy;
 use broadcast::Broadcast;
 use buffers::Buffers;
@@ -166,7 +166,7 @@ impl Replication {
             if from != Some(link)
                 && let Some(host) = self.remotes.get_mut(&link)
             {
-                // A host refuses other players' entries that it has not asked for.
+                // The other players send their own entries, and the host pulls what it lacks.
                 changes = changes.of(self.me);
                 host.deltas.extend(&changes);
             }
@@ -267,14 +267,7 @@ impl Replication {
         let mut changes = remote.deltas.take_all();
         if let Some(span) = state.round_span() {
             let counts = state.section(Section::Counts(span.round));
-            let own_counts = counts.clone().of(self.me);
-            if role.is_host() {
-                // A peer that has become a host too ignores a delta with the counts of other players.
-                state.delta(&own_counts).send(link, out);
-                changes.extend(&counts);
-            } else {
-                changes.extend(&own_counts);
-            }
+            changes.extend(&if role.is_host() { counts } else { counts.of(self.me) });
         }
         state.delta(&changes).send(link, out);
     }
@@ -302,8 +295,8 @@ impl Replication {
         self.broadcast = Broadcast::default();
     }
 
-    /// Called when this player has stepped down as the host, before its guests know that. Guests accept counts only
-    /// from their host, so the pending counts are sent first. Then the stage is queued, whose delta carries the new
+    /// Called when this player has stepped down as the host, before its guests know that. Guests accept commitments
+    /// only from their host, so the pending entries are sent first. Then the stage is queued, whose delta carries the new
     /// host's claim.
     pub(super) fn end_hosting(&mut self, new_role: Role, out: &mut Outbox) {
         // Every link but the one to the new host leads to a former guest.
@@ -322,7 +315,7 @@ impl Replication {
     /// Called when this player becomes a guest of the host on `link`. Starts a comparison of their states.
     pub(super) fn follow_host(&mut self, now: Instant, link: LinkId, out: &mut Outbox) {
         if let Some(host) = self.remotes.get_mut(&link) {
-            // If this player has hosted until now, the queue may hold others' entries, which a guest must not forward.
+            // If this player has hosted until now, the queue may hold others' entries, which a guest does not forward.
             host.deltas.retain_written_by(self.me);
             host.anti_entropy.set_catching_up(false);
         }

@@ -3,6 +3,7 @@
 //! simulation, another rule often makes up for a broken one.
 
 mod away;
+mod brought_counts;
 mod hosts;
 mod lobby;
 mod meetings;

@@ -57,7 +57,7 @@ fn admit(
     mut delta: Delta,
     delivery: Delivery,
 ) -> Result<Delta, RefusalReason> {
-    let guest = replica(2, 1);
+    let guest = replica(2, 1).player;
     let guard = Guard {
         held,
         term: held.host_term().expect("the game has a host"),
@@ -87,23 +87,6 @@ fn count(replica: Replica) -> Vec<Count> {
 fn a_guest_passes_on_the_count_of_a_player_who_is_connected() {
     let now = RoomTime::from_micros(1_000_000);
     assert_eq!(admitted(now, count(replica(3, 1))), count(replica(3, 1)));
-}
-
-/// Whether the host admits this count in a control delta.
-fn admits(count: Replica) -> bool {
-    let elements = Default::default();
-    let counts = vec![Count { replica: count, positive: 2, negative: 3, elements }];
-    let rounds = vec![RoundDelta { counts, ..RoundDelta::new(ROUND) }];
-    let delta = Delta { rounds, ..Delta::default() };
-    admit(&state(Stage::Result), START, delta, Delivery::Control).is_ok()
-}
-
-#[test]
-fn a_player_may_send_counts_of_its_present_and_former_incarnations_only() {
-    assert!(admits(replica(2, 1)));
-    assert!(admits(replica(2, 0)));
-    assert!(!admits(replica(2, 2)));
-    assert!(!admits(replica(3, 0)));
 }
 
 /// The pace of a count is bounded whoever passes it on.
@@ -149,13 +132,13 @@ fn a_count_that_seems_too_fast_is_dropped_together_with_its_seal() {
 
 /// Its owner may have crashed since.
 #[test]
-fn a_guest_passes_on_the_seal_of_another_player_only_if_it_is_asked() {
+fn a_guest_passes_on_the_seal_of_another_player() {
     let seals = vec![Seal { replica: replica(4, 0), unused: 1, element: Element::default() }];
     let delta = round_delta(RoundDelta { seals, ..RoundDelta::new(ROUND) });
     let running = state(Stage::Round { starts_at: START, roster: vec![] });
-    assert_eq!(admit(&running, START, delta.clone(), Delivery::Answer), Ok(delta.clone()));
-    let unasked = admit(&running, START, delta, Delivery::Control);
-    assert_eq!(unasked, Err(RefusalReason::ForeignEntry));
+    for delivery in [Delivery::Answer, Delivery::Control] {
+        assert_eq!(admit(&running, START, delta.clone(), delivery), Ok(delta.clone()));
+    }
 }
 
 #[test]

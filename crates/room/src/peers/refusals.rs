@@ -10,7 +10,6 @@ use crate::input::LinkId;
 use crate::limits;
 use crate::outbox::Outbox;
 use crate::output::{Event, RefusalReason};
-use crate::role::Role;
 
 impl Peers {
     /// Counts and reports a refused message. Returns the refusal to send if the caller must close the link, and `None`
@@ -50,24 +49,18 @@ impl Peers {
         self.contacts.get(&id).is_some_and(|contact| contact.refusals > 0)
     }
 
-    /// Decides whether to refuse a peer's delta that contains false proofs. A player that does not host always refuses
-    /// it. A host tolerates it, within a rate limit, if the guest `was_asked` for its state: the answer includes other
-    /// players' entries, with which an honest guest may have been deceived.
+    /// Charges a peer for a delta with false proofs. Fails if that exceeds the peer's rate limit.
     pub(crate) fn charge_false_proofs(
         &mut self,
         now: Instant,
         id: LinkId,
-        was_asked: bool,
-        role: Role,
     ) -> Result<(), RefusalReason> {
-        if !role.is_host() {
-            return Err(RefusalReason::FalseProof);
-        }
         let Some(player) = self.get(id).map(Peer::player) else { return Ok(()) };
-        if !self.limits_of(now, player).charge_false_proofs(now) {
-            return Err(RefusalReason::Flood);
+        if self.limits_of(now, player).charge_false_proofs(now) {
+            Ok(())
+        } else {
+            Err(RefusalReason::Flood)
         }
-        if was_asked { Ok(()) } else { Err(RefusalReason::FalseProof) }
     }
 
     /// Sends the answer to a pull, unless that exceeds the peer's rate limit on bytes.

@@ -170,14 +170,9 @@ impl Room {
     ///
     /// # Errors
     ///
-    /// The reason for refusing the delta. There is none for a guest that `was_asked` for the entries of others, unless
-    /// it has sent more than [`FALSE_PROOFS`](crate::limits::FALSE_PROOFS).
-    pub fn charge_false_proofs(
-        &mut self,
-        link: LinkId,
-        was_asked: bool,
-    ) -> Result<(), RefusalReason> {
-        self.peers.charge_false_proofs(self.now, link, was_asked, self.election.role())
+    /// [`RefusalReason::Flood`] if the peer has sent more than [`FALSE_PROOFS`](crate::limits::FALSE_PROOFS).
+    pub fn charge_false_proofs(&mut self, link: LinkId) -> Result<(), RefusalReason> {
+        self.peers.charge_false_proofs(self.now, link)
     }
 
     /// Whether this player is the incumbent, which stays the host whatever term the peer of `link` claims.

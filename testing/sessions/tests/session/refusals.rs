@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use game::commitment::Seal;
 use game::delta::{Delta, RoundDelta};
 use game::message::{Message, Report};
 use game::settings::Settings;
@@ -56,22 +57,26 @@ fn delta(round: RoundId, index: usize, positive: u32, negative: u32) -> Delta {
     entries::counts(round, vec![count])
 }
 
+/// The count has the proofs of the player who sends it.
 #[test]
-fn a_count_of_another_player_is_refused() {
+fn a_count_in_the_name_of_another_player_is_refused() {
     let mut clients = playing();
-    let messages = [counts(ROUND, 1, 9, 9), live(&clients, ROUND, 1, 9, 9)];
-    for (channel, message) in Channel::ALL.into_iter().zip(messages) {
-        assert_refused(&mut clients, channel, &message, RefusalReason::ForeignEntry);
+    let mut forged = delta(ROUND, 2, 9, 9);
+    forged.rounds[0].counts[0].replica = replica(1);
+    let live = entries::live(clients.session(0).state(), &forged);
+    for (channel, message) in Channel::ALL.into_iter().zip([Message::Delta(forged), live]) {
+        assert_refused(&mut clients, channel, &message, RefusalReason::FalseProof);
     }
 }
 
 #[test]
-fn a_seal_of_another_player_is_refused() {
+fn a_seal_in_the_name_of_another_player_is_refused() {
     let mut clients = playing();
-    let seals = entries::writer(ROUND, replica(1)).and_then(|writer| writer.seal(0, 0));
-    let round = RoundDelta { seals: seals.into_iter().collect(), ..RoundDelta::new(ROUND) };
+    let own = entries::writer(ROUND, replica(2)).and_then(|writer| writer.seal(0, 0));
+    let seals = own.into_iter().map(|seal| Seal { replica: replica(1), ..seal }).collect();
+    let round = RoundDelta { seals, ..RoundDelta::new(ROUND) };
     let message = Message::Delta(Delta { rounds: vec![round], ..Delta::default() });
-    assert_refused(&mut clients, Channel::Control, &message, RefusalReason::ForeignEntry);
+    assert_refused(&mut clients, Channel::Control, &message, RefusalReason::FalseProof);
 }
 
 #[test]

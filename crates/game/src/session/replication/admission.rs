@@ -10,7 +10,7 @@ use crate::delta::Delta;
 use crate::guard::{Delivery, Guard};
 use crate::limits;
 use crate::stage::StageRecord;
-use seesaw_room::{LinkId, Outbox, Peer, RefusalReason, View};
+use seesaw_room::{LinkId, Peer, RefusalReason, View};
 
 /// The link on which a delta arrived, and the kind of its delivery.
 #[derive(Clone, Copy, Debug)]
@@ -26,6 +26,14 @@ impl Origin {
     pub(crate) const fn unasked(link: LinkId, delivery: Delivery) -> Self {
         Self { link, delivery, is_catch_up_to_incumbent: false }
     }
+}
+
+/// What a host must do after it has merged a guest's screened delta.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Screened {
+    pub(crate) must_call_again: bool,
+    /// An error says why the guest is to blame.
+    pub(crate) verdict: Result<(), RefusalReason>,
 }
 
 /// Whether `link` leads to this guest's host. For a moment, a guest can have a spare link besides the one that it follows.
@@ -67,16 +75,25 @@ impl Replication {
         filter.screen(delta, &mut self.match_rate_limit)
     }
 
-    /// As the host: drops everything that must not be merged from a guest's delta. Returns whether this host must call
-    /// its stage again after the merge. An error says why the guest is to blame.
+    /// Keeps only the plausible counts and seals of a peer that is neither this player's host nor its guest.
+    pub(crate) fn screen_from_other(&mut self, link: LinkId, delta: &mut Delta, view: &View) {
+        delta.retain_rounds();
+        for round in &mut delta.rounds {
+            // With a commitment that the host does not know, a player could make the host's counts look false here.
+            round.commitments.clear();
+        }
+        // The peer may take itself for the host, so it is not to blame for being ahead of this page.
+        let _ = self.apply_guard(link, delta, Delivery::Answer, false, view);
+    }
+
+    /// As the host: drops everything that must not be merged from a guest's delta.
     pub(crate) fn screen_from_guest(
         &mut self,
         Origin { link, delivery, is_catch_up_to_incumbent }: Origin,
         delta: &mut Delta,
         is_waking: bool,
         view: &View,
-        out: &mut Outbox,
-    ) -> Result<bool, RefusalReason> {
+    ) -> Screened {
         // A catch-up may report what a partitioned group did.
         let mut lone_stage_would_have_won = false;
         if delivery == Delivery::CatchUp
@@ -90,10 +107,7 @@ impl Replication {
             }
         }
 
-        let may_merge = self.apply_guard(link, delta, delivery, is_waking, view, out)?;
-        if !may_merge {
-            *delta = Delta::default();
-        }
+        let verdict = self.apply_guard(link, delta, delivery, is_waking, view);
 
         // Live counts name players by their place in the roster, and name the roster by the stage's short tag. A
         // malicious guest could report a round that has the tag of an earlier stage, but another roster. Guests that
@@ -103,13 +117,10 @@ impl Replication {
             |record: &StageRecord| !record.stage.is_pause() && Some(record) > self.state().stage();
         let needs_new_tag =
             is_catch_up_to_incumbent && delta.stage.as_ref().is_some_and(is_new_round);
-        Ok(lone_stage_would_have_won || needs_new_tag)
+        Screened { must_call_again: lone_stage_would_have_won || needs_new_tag, verdict }
     }
 
-    /// As the host: drops the entries that a guest may not write from its delta.
-    ///
-    /// Returns `Ok(true)` if the rest may be merged, and `Ok(false)` if the whole delta must be ignored although the
-    /// guest may be honest. An error says why the guest is to blame.
+    /// Drops the entries that a guest may not write from its delta. An error says why the guest is to blame.
     pub(super) fn apply_guard(
         &mut self,
         link: LinkId,
@@ -117,11 +128,12 @@ impl Replication {
         delivery: Delivery,
         is_waking: bool,
         view: &View,
-        out: &mut Outbox,
-    ) -> Result<bool, RefusalReason> {
+    ) -> Result<(), RefusalReason> {
         let state = self.replicated.state();
-        let Some(peer) = view.peers.get(link) else { return Ok(false) };
-        let Some(term) = state.host_term() else { return Ok(false) };
+        let (Some(peer), Some(term)) = (view.peers.get(link), state.host_term()) else {
+            *delta = Delta::default();
+            return Ok(());
+        };
         let now = view.clock.latest(view.now);
 
         // How much longer a player may have played the running round than this host's clock and stage suggest.
@@ -137,27 +149,12 @@ impl Replication {
             held: state,
             term,
             now,
-            guest: peer.replica(),
+            guest: peer.player(),
             has_others: view.peers.has_any_besides(peer.player()),
             away: &extra_playing_time,
         };
 
-        match guard.admit(delta, delivery) {
-            Ok(()) => {}
-            // An honest guest that has followed another host may report what this host has yet to learn.
-            Err(_) if delivery == Delivery::CatchUp || self.is_catching_up(link) => {
-                return Ok(false);
-            }
-            // The peer hosts too, and forwards its guests' entries until it learns of this host's term.
-            Err(_) if peer.claims_to_host() => return Ok(false),
-            // The peer may have just become the host, and be forwarding other players' counts. Those can overtake its
-            // claim, which travels on the control channel. So they are logged, but not held against the peer.
-            Err(reason @ RefusalReason::ForeignEntry) if delivery == Delivery::Live => {
-                view.peers.report(link, reason, out);
-                return Ok(false);
-            }
-            Err(reason) => return Err(reason),
-        }
+        let verdict = guard.admit(delta, delivery);
 
         if let Some(record) = &delta.stage {
             let known_match = state.stage().map(|stage| stage.round.match_no);
@@ -169,7 +166,11 @@ impl Replication {
                 delta.rounds.clear();
             }
         }
-        Ok(true)
+
+        // An honest guest that has followed another host may report what this host has yet to learn. A peer that hosts
+        // too sends its stages and members until it learns of this host's term.
+        let may_be_honest = self.is_catching_up(link) || peer.claims_to_host();
+        if may_be_honest { Ok(()) } else { verdict }
     }
 
     /// As the host: allows a guest that has just arrived to *catch up*, which is to report what happened in its group

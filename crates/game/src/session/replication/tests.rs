@@ -60,12 +60,13 @@ fn a_guest_is_blamed_for_what_it_may_not_write_unless_it_is_catching_up() {
     let link = owners.room.link(1);
     let (replication, view) = owners.replication();
     let admit = |it: &mut Replication, mut delta| {
-        it.apply_guard(link, &mut delta, Delivery::Control, false, &view, &mut Outbox::default())
+        it.apply_guard(link, &mut delta, Delivery::Control, false, &view)?;
+        Ok(delta)
     };
-    assert_eq!(admit(replication, renaming(1)), Ok(true));
+    assert_eq!(admit(replication, renaming(1)), Ok(renaming(1)));
     assert_eq!(admit(replication, renaming(2)), Err(RefusalReason::ForeignProfile));
     replication.set_catching_up(link, true);
-    assert_eq!(admit(replication, renaming(2)), Ok(false));
+    assert_eq!(admit(replication, renaming(2)), Ok(Delta::default()));
 }
 
 #[test]

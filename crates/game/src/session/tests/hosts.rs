@@ -84,26 +84,6 @@ fn a_host_that_steps_down_sends_its_last_presses_before_it_says_so() {
     assert_eq!(delta.rounds[0].counts[0].positive, 2);
 }
 
-/// The peer may have become a host too, and would then ignore a delta with the presses of others.
-#[test]
-fn a_host_that_leaves_sends_its_own_last_presses_by_themselves() {
-    let mut script = Script::host(3).in_round();
-    let peer = script.link(1);
-    script.merge(&writer(replica(2), 1).entries());
-    script.press(Direction::Right);
-    script.clear();
-
-    script.control(Control::Leave);
-
-    let sent = script.sent(peer);
-    let [Message::Delta(own), Message::Delta(_), Message::Room(RoomMessage::Bye)] = sent.as_slice()
-    else {
-        panic!("{sent:?}")
-    };
-    let [count] = own.rounds[0].counts[..] else { panic!("{own:?}") };
-    assert_eq!(count.replica, replica(0));
-}
-
 #[test]
 fn the_door_closes_by_itself_whenever_a_full_game_more_of_players_has_come() {
     let mut script = Script::host(1);
