@@ -33,12 +33,17 @@ pub(crate) fn is_stage_possible(record: &StageRecord, now: Option<RoomTime>) -> 
         Stage::Round { starts_at, roster } => {
             is_round_of_match
                 && roster.len() <= PLAYERS
-                && !is_too_far(*starts_at, limits::START_AHEAD)
+                && now.is_none_or(|now| is_start_possible(*starts_at, now))
         }
         Stage::Result => is_round_of_match,
         // If the host ended the match during a round, that round does not count.
         Stage::Podium { last } => is_round_of_match && (*last == round || *last == round - 1),
     }
+}
+
+/// Whether a round that was called by `now` can start at `starts_at`.
+pub(crate) fn is_start_possible(starts_at: RoomTime, now: RoomTime) -> bool {
+    starts_at <= now + limits::START_AHEAD
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ use crate::message::Vote;
 use crate::result::MatchResult;
 use crate::stage::{Stage, StageRecord};
 use crate::state::Span;
-use crate::{limits, party};
+use crate::{limits, party, plausible};
 use seesaw_room::Outbox;
 
 impl Rounds {
@@ -91,7 +91,7 @@ impl Rounds {
             return None;
         }
         let now = context.room_time();
-        let record = if span.starts_at > now + limits::START_AHEAD {
+        let record = if !plausible::is_start_possible(span.starts_at, now) {
             // An earlier host called this start, and this player, then a guest without the game's time, could not check
             // it. Ending the match keeps the players from waiting for that start.
             stages::end_of_match(context.state())
@@ -132,10 +132,17 @@ impl Rounds {
     }
 
     /// As the host: stamps a stage with the present term, the next step, the invite codes and the total of presses.
-    /// Returns the event that announces the stage, or `None` if it would lose the merge against the present one.
+    /// Returns the event that announces the stage, or `None` if it would lose the merge against the present one
+    /// or has an impossible start.
     pub(super) fn call(&mut self, mut record: StageRecord, context: &Context) -> Option<Event> {
         let state = context.state();
         if !context.role.is_host() {
+            return None;
+        }
+
+        if let Stage::Round { starts_at, .. } = record.stage
+            && !plausible::is_start_possible(starts_at, context.room_time())
+        {
             return None;
         }
 

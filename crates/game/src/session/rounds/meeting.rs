@@ -17,8 +17,8 @@ use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::{Context, Event, Rounds, stages};
 use crate::delta::Section;
-use crate::limits;
 use crate::stage::{Stage, StageRecord};
+use crate::{limits, plausible};
 use seesaw_room::LinkId;
 
 /// The time in which the players of another group follow their former host to this host.
@@ -90,6 +90,8 @@ impl Rounds {
             add_exclusions(&mut record, other);
             if other.round == current.round
                 && let Stage::Round { starts_at, roster } = &other.stage
+                // After the clock was set back, a round that is long over would seem to lie ahead.
+                && plausible::is_start_possible(*starts_at, now)
             {
                 let is_other_group_playing = now < *starts_at + current.settings.round_length()
                     && roster.iter().any(|&player| stages::may_play(state, current.round, player));

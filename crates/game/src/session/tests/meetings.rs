@@ -4,7 +4,7 @@ use core::time::Duration;
 
 use seesaw_room::limits::FIRST_TIME;
 
-use super::{NEXT_MATCH, NEXT_ROUND, Owners, ROUND, calling, hello, player, record, term};
+use super::{MICRO, NEXT_MATCH, NEXT_ROUND, Owners, ROUND, calling, hello, player, record, term};
 use crate::limits;
 use crate::session::rounds::{Event, Rounds};
 use crate::settings::Settings;
@@ -14,6 +14,11 @@ use crate::team::Team;
 /// A host is at the result of `round`. So long `after` it has met another host, it hears that the other group still
 /// plays the first round. Returns the stage that the host calls.
 fn meet(round: RoundId, after: Duration) -> Option<StageRecord> {
+    meet_group_that_starts(Duration::ZERO, round, after)
+}
+
+/// As [`meet`], with a group whose round starts this long after the meeting has begun.
+fn meet_group_that_starts(ahead: Duration, round: RoundId, after: Duration) -> Option<StageRecord> {
     let mut owners = Owners::new(0, 2);
     let settings = Settings::default().with_teams(true);
     let next_at = Some(FIRST_TIME);
@@ -22,8 +27,9 @@ fn meet(round: RoundId, after: Duration) -> Option<StageRecord> {
     let mut rounds = Rounds::new(owners.room.now);
     let rival = owners.room.connect(1, &hello(1, Some(term(0, 1))), true);
     rounds.begin_meeting_if_former_host(rival, &owners.rounds_context());
+    let starts_at = owners.room.view().clock.shared(owners.room.now) + ahead;
     owners.room.now = owners.room.now + after;
-    let playing = record(1, Stage::Round { starts_at: FIRST_TIME, roster: [player(1)].into() });
+    let playing = record(1, Stage::Round { starts_at, roster: [player(1)].into() });
     let other = StageRecord { teams: [(player(1), Team::Left)].into(), ..playing };
     match rounds.join_groups(Some(&other), &owners.rounds_context())? {
         Event::Call(record) => Some(*record),
@@ -43,6 +49,27 @@ fn a_result_stands_if_the_meeting_is_over_or_the_other_group_plays_an_earlier_ro
     for (round, after) in [(ROUND, limits::MEETING_DURATION), (NEXT_ROUND, Duration::ZERO)] {
         assert_eq!(meet(round, after).unwrap().stage, Stage::Result);
     }
+}
+
+/// The host's clock was set back, and a guest reports a round that is long over.
+#[test]
+fn a_host_does_not_reopen_a_round_for_a_start_that_its_clock_finds_impossible() {
+    let meet = |ahead| meet_group_that_starts(ahead, ROUND, Duration::ZERO).unwrap();
+
+    assert!(!meet(limits::START_AHEAD).stage.is_pause());
+    assert_eq!(meet(limits::START_AHEAD + MICRO).stage, Stage::Result);
+}
+
+#[test]
+fn a_host_does_not_call_an_impossible_start_again() {
+    let mut owners = Owners::new(0, 2);
+    let now = owners.room.view().clock.shared(owners.room.now);
+    let round = Stage::Round { starts_at: now + limits::START_AHEAD + MICRO, roster: [].into() };
+    owners.merge(&calling(StageRecord { step: 0, ..record(1, round) }));
+
+    let event = Rounds::new(owners.room.now).call_again(&owners.rounds_context());
+
+    assert_eq!(event, None);
 }
 
 #[test]
