@@ -141,7 +141,7 @@ fn repeated_refusals_close_the_link_for_misconduct() {
     let mut clients = playing();
 
     for _ in 0..=limits::REFUSALS {
-        clients.forge(2, 0, Channel::Control, &counts(ROUND, 1, 9, 9));
+        clients.forge(2, 0, Channel::Control, &Message::Delta(removed_by(2, &[1])));
     }
 
     assert!(clients.link(0, 2).is_none());

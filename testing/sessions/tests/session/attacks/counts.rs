@@ -87,7 +87,8 @@ fn all_presses_of_one_hand_and_then_all_of_the_other() {
     let halves = vec![count(replica(2), MAX_PRESSES, 0), count(replica(2), 0, MAX_PRESSES)];
     let message = live(clients.session(0).state(), &counts(ROUND, halves));
     clients.forge(2, 0, Channel::Live, &message);
-    assert_eq!(presses(&clients, 0, player(2)), 0);
+    assert_eq!(presses(&clients, 0, player(2)), u64::from(MAX_PRESSES));
+    assert_eq!(refusals(&clients, 0), [RefusalReason::TooFast]);
 }
 
 #[test]
