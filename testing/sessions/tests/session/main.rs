@@ -26,6 +26,7 @@ mod party_balance;
 mod pauses;
 mod reception;
 mod refusals;
+mod released;
 mod results;
 mod slow_host;
 mod snapshot;

@@ -1,0 +1,105 @@
+//! Games that version 0.1.15 has saved, in format 16, go on as they were.
+
+use std::time::Duration;
+
+use game::{Control, Direction, Phase};
+use practice::Clients;
+use practice::clients::{config, player};
+use seesaw_room::{Config, Opening};
+
+use crate::{SECOND, await_result};
+
+const ANA: usize = 0;
+const BEN: usize = 1;
+const DEE: usize = 3;
+
+/// Opens the page of a player with what it has saved in a game. Returns its client.
+fn open(clients: &mut Clients, game: &str, index: usize) -> usize {
+    let name = ["ana", "ben"][index];
+    let path = format!("../../crates/game/tests/released/session-16-{game}-{name}.bin");
+    let saved = Some(std::fs::read(path).expect("the fixture exists"));
+    clients.join(Config { incarnation: 1, saved, ..config(index, Opening::Join) }, Duration::ZERO)
+}
+
+/// Both pages of a match of three rounds, of which Ben has won the first with a pot of 7.
+fn reopen(game: &str) -> Clients {
+    let mut clients = Clients::new();
+    for index in [ANA, BEN] {
+        open(&mut clients, game, index);
+    }
+    let have_met = |clients: &Clients| {
+        [ANA, BEN].iter().all(|&it| clients.session(it).leadership().presence.len() == 2)
+            && clients.link(ANA, BEN).is_some()
+    };
+    clients.pass_until("the two meet", 30 * SECOND, have_met);
+    clients
+}
+
+fn points(clients: &Clients, client: usize) -> [u64; 2] {
+    let snapshot = clients.snapshot(client);
+    [ANA, BEN].map(|of| snapshot.player(player(of)).expect("it is listed").points)
+}
+
+/// Plays the round that is counted down. Ana scores 3 and Ben 1, in the round's first moment.
+fn play_second_round(clients: &mut Clients) {
+    let is_playing =
+        |clients: &Clients| matches!(clients.snapshot(BEN).phase, Phase::Playing { .. });
+    clients.pass_until("the round starts", 10 * SECOND, is_playing);
+    clients.pass(SECOND / 10);
+    for (client, pairs) in [(ANA, 3), (BEN, 1)] {
+        clients.press(client, Direction::Left, pairs);
+        clients.press(client, Direction::Right, pairs);
+    }
+    await_result(clients, BEN, 20);
+}
+
+#[test]
+fn a_match_goes_on_from_a_result_with_its_points() {
+    let mut clients = reopen("plain");
+    for client in [ANA, BEN] {
+        assert_eq!(points(&clients, client), [0, 7]);
+        assert!(!clients.session(client).is_result_provisional());
+    }
+
+    for client in [ANA, BEN] {
+        clients.control(client, Control::Next);
+    }
+    play_second_round(&mut clients);
+
+    for client in [ANA, BEN] {
+        assert_eq!(points(&clients, client), [4, 7]);
+        assert_eq!(clients.session(client).caveats().corrected, []);
+    }
+}
+
+/// The pages were closed in the countdown of the second round. Under its twist, Ben would start that round late.
+#[test]
+fn a_match_with_a_twist_that_is_gone_goes_on_with_its_points_and_without_a_twist() {
+    for game in ["swapped-sides", "head-start"] {
+        let mut clients = reopen(game);
+
+        play_second_round(&mut clients);
+
+        for client in [ANA, BEN] {
+            assert_eq!(clients.snapshot(client).settings.twist(), None, "{game}");
+            assert_eq!(points(&clients, client), [4, 7], "{game}");
+        }
+    }
+}
+
+/// Of five players, Dee has vanished during the only round, and another has left with a goodbye.
+#[test]
+fn a_final_podium_stays_final_and_misses_the_same_player() {
+    for (game, expected) in [("podium", [15, 0]), ("party-teams-podium", [15, 8])] {
+        let mut clients = Clients::new();
+
+        let ben = open(&mut clients, game, BEN);
+        clients.pass(30 * SECOND);
+
+        assert!(matches!(clients.snapshot(ben).phase, Phase::Podium { .. }), "{game}");
+        assert_eq!(points(&clients, ben), expected, "{game}");
+        assert!(!clients.session(ben).is_result_provisional(), "{game}");
+        assert_eq!(clients.session(ben).caveats().missing, [player(DEE)], "{game}");
+        assert_eq!(clients.session(ben).caveats().corrected, [], "{game}");
+    }
+}
