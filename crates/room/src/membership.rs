@@ -62,8 +62,10 @@ pub struct Membership {
     awaited: Awaited,
     /// As the host: the removals that wait for their signatures, each with the term in which it was ordered.
     unsigned_removals: Vec<(PlayerId, Term)>,
-    /// The hosts that this session or the saved one has followed. Any of them may have removed this player.
+    /// The hosts that this session or the saved one has followed.
     followed: GSet<PlayerId>,
+    /// Those of the `followed` hosts who have since been this player's guests, and so had not removed this player.
+    rejoined: Vec<PlayerId>,
 }
 
 impl Membership {
@@ -83,6 +85,7 @@ impl Membership {
             awaited: Awaited::default(),
             unsigned_removals: Vec::new(),
             followed: GSet::new(),
+            rejoined: Vec::new(),
         }
     }
 

@@ -1,6 +1,7 @@
 //! Saving the session, so that after a reload the same player returns with its state.
 
 mod format_15;
+mod format_16;
 
 use alloc::vec::Vec;
 
@@ -15,7 +16,7 @@ use crate::limits;
 /// The version of the format in which a session is saved, independent of the protocol version. Raise it when the
 /// encoding of [`Saved`] changes, even through a protocol type, and keep [`Saved::decode`] able to read the earlier
 /// formats.
-pub(crate) const FORMAT: u32 = 16;
+pub(crate) const FORMAT: u32 = 17;
 
 /// The oldest format.
 const FIRST_FORMAT: u32 = 14;
@@ -92,6 +93,8 @@ pub struct Saved {
     pub presence: Vec<PlayerId>,
     /// The players who have been this player's host.
     pub followed: Vec<PlayerId>,
+    /// Those of the `followed` players who have since been this player's guests.
+    pub rejoined: Vec<PlayerId>,
     /// The bytes of the application. They follow the other fields, without a length.
     #[serde(skip)]
     pub data: Vec<u8>,
@@ -113,6 +116,7 @@ impl Saved {
                 let (saved, data) = postcard::take_from_bytes(bytes).ok()?;
                 Some(Self { data: data.to_vec(), ..saved })
             }
+            16 => format_16::decode(bytes),
             _ => format_15::decode_without_entries(bytes),
         }
     }
@@ -158,6 +162,7 @@ mod tests {
             state: RoomDelta::default(),
             presence: Vec::from([player]),
             followed: Vec::from([PlayerId::from_random(4)]),
+            rejoined: Vec::from([PlayerId::from_random(4)]),
             data: Vec::from([1, 2, 3]),
         };
 

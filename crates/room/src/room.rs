@@ -131,6 +131,7 @@ impl Room {
         if let Some(saved) = saved {
             let codes = app.conditions().invite_codes;
             room.membership.restore(app.state(), codes, saved.presence, saved.followed);
+            room.membership.restore_rejoined(saved.rejoined);
         }
         room.sign_own_claim(app.state());
         room.membership.sign_request(&mut room.outbox);
@@ -403,6 +404,7 @@ impl Room {
             state,
             presence: self.membership.presence().players().to_vec(),
             followed: self.membership.followed(),
+            rejoined: self.membership.rejoined().to_vec(),
             data,
         };
         self.outbox.command(Command::Save(saved.encode()));

@@ -29,7 +29,7 @@ pub(super) fn ending(
         }
         Role::Host => match refusal {
             // A former host of this player may have removed it.
-            Refusal::Removed if context.membership.has_followed(peer.player()) => true,
+            Refusal::Removed if context.membership.may_be_removed_by(peer.player()) => true,
             // Otherwise only a rival counts: a member that hosts too.
             _ if !peer.said_it_hosts() => false,
             Refusal::Removed => !is_incumbent,

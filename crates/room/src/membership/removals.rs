@@ -84,11 +84,12 @@ impl Membership {
             return None;
         }
 
-        // The removal is signed, so only its signer matters. A host believes a signer that was once its own host and is
-        // still a member. Otherwise any member could depose the host by signing a removal.
+        // The removal is signed, so only its signer matters. A host believes only a member that may have signed it as its
+        // host. Otherwise any member could depose the host by signing a removal.
         let signer = removal.term.host.player;
-        let is_believed =
-            context.role.is_host() && self.has_followed(signer) && context.state.is_member(signer);
+        let is_believed = context.role.is_host()
+            && self.may_be_removed_by(signer)
+            && context.state.is_member(signer);
         Some(if is_believed { OwnRemoval::Believed } else { OwnRemoval::Ignored })
     }
 
@@ -107,6 +108,39 @@ impl Membership {
         if self.followed.len() < limits::MEMBERS {
             self.followed.insert(host);
         }
+        self.rejoined.retain(|former| *former != host && self.followed.contains(former));
+    }
+
+    /// As the host: records that a guest has answered a ping. No honest page does that for a player whom it has removed.
+    pub(crate) fn record_guest(&mut self, guest: PlayerId, out: &mut Outbox) {
+        if self.may_be_removed_by(guest) {
+            self.rejoined.push(guest);
+            out.mark_unsaved();
+        }
+    }
+
+    /// Whether `player` may have removed this player as its host, without this page having heard of it.
+    pub(crate) fn may_be_removed_by(&self, player: PlayerId) -> bool {
+        self.has_followed(player) && !self.rejoined.contains(&player)
+    }
+
+    /// Whether a removal's signer was in a position to sign it, as far as this page has seen.
+    pub(crate) fn has_seen_authority_for(&self, removal: &Removal) -> bool {
+        let signer = removal.term.host.player;
+        if removal.player == self.me {
+            self.may_be_removed_by(signer)
+        } else {
+            self.has_followed(signer)
+        }
+    }
+
+    /// The former hosts who have since been this player's guests.
+    pub(crate) fn rejoined(&self) -> &[PlayerId] {
+        &self.rejoined
+    }
+
+    pub(crate) fn restore_rejoined(&mut self, rejoined: Vec<PlayerId>) {
+        self.rejoined = rejoined;
     }
 
     pub(crate) fn has_followed(&self, player: PlayerId) -> bool {

@@ -90,6 +90,16 @@ fn decode<A: DeserializeOwned, B: DeserializeOwned>(bytes: &[u8]) -> Option<(Sav
         profiles.push((player, profile.upgrade()?));
     }
     let state = RoomDelta { claim, members, removals, profiles };
-    let saved = Saved { format, room, player, now, state, presence, followed, data: data.to_vec() };
+    let saved = Saved {
+        format,
+        room,
+        player,
+        now,
+        state,
+        presence,
+        followed,
+        rejoined: Vec::new(),
+        data: data.to_vec(),
+    };
     Some((saved, stored.first_entries, stored.last_entries))
 }

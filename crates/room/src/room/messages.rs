@@ -203,6 +203,11 @@ impl Room {
     /// Uses the host's pong as a sample of the room's clock. If either clock has jumped, samples are refused until
     /// the link is closed; the next link then synchronises the clock afresh.
     fn receive_pong(&mut self, link: LinkId, nonce: u32, time: RoomTime) -> RoutingResult {
+        if self.role().is_host()
+            && let Some(guest) = self.peers.get(link)
+        {
+            self.membership.record_guest(guest.player(), &mut self.outbox);
+        }
         let Some(sent) = self.peers.receive_pong(self.now, link, nonce, self.role()) else {
             return Ok(());
         };

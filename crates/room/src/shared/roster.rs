@@ -131,9 +131,7 @@ impl Roster {
                 state.screen_with_places(delta, term, guest.player(), usize::MAX);
                 // Any member could make up a term in which it is the host, and sign removals with it. So accept a
                 // removal only if its signer has really been this page's host.
-                delta
-                    .removals
-                    .retain(|removal| view.membership.has_followed(removal.term.host.player));
+                delta.removals.retain(|removal| view.membership.has_seen_authority_for(removal));
             }
             _ => {
                 // `flush` asks for the entries again once the peer is this player's host or guest.

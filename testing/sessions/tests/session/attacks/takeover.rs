@@ -187,33 +187,63 @@ fn a_member_tells_the_host_that_another_group_has_removed_it() {
     assert_undisturbed(&mut clients, 1);
 }
 
-/// Player 2 has hosted, and is another host's guest now.
-#[test]
-fn an_honest_former_host_that_is_a_guest_now_tells_the_incumbent_of_its_removal() {
+/// Client 0 is the incumbent, and player 2 has been its host and then its guest.
+fn after_player_2_has_hosted() -> Clients {
     let mut clients = Clients::connected(3);
     for (host, next) in [(0, 2), (2, 0)] {
-        clients.pass(SECOND);
         clients.control(host, Control::HandOver(player(next)));
+        clients.pass(5 * SECOND);
     }
-    let client = return_from_group_of(&mut clients, replica(1));
-    clients.forge(
-        client,
-        0,
-        Channel::Control,
-        &Message::Room(RoomMessage::Refused(Refusal::Removed)),
-    );
-    assert_eq!(clients.snapshot(0).connection, Connection::Ended(Ending::Removed));
+    clients
 }
 
-/// Player 1 has hosted, and player 2 has not.
+fn removals_of_the_host() -> [Message; 2] {
+    [Message::Delta(removed_by(2, &[0])), Message::Room(RoomMessage::Refused(Refusal::Removed))]
+}
+
 #[test]
-fn the_incumbent_believes_a_removal_that_a_former_host_has_signed_whoever_shows_it() {
+fn a_former_host_that_has_been_a_guest_since_removes_the_incumbent() {
+    for removal in removals_of_the_host() {
+        let mut clients = after_player_2_has_hosted();
+        let client = return_from_group_of(&mut clients, reloaded());
+
+        clients.forge(client, 0, Channel::Control, &removal);
+
+        assert_undisturbed(&mut clients, 1);
+    }
+}
+
+#[test]
+fn a_former_host_waits_for_the_reload_of_the_incumbent_and_removes_it() {
+    let mut clients = after_player_2_has_hosted();
+    clients.vanish(2);
+    let incumbent = clients.reload(0, Opening::Join, SECOND);
+    clients.pass(20 * SECOND);
+    assert!(clients.snapshot(incumbent).is_host());
+
+    let former =
+        clients.join_mute(seesaw_room::Config { incarnation: 1, ..config(2, Opening::Join) });
+    clients.greet(former, incumbent, &hello(key(2), 1, None));
+    for removal in removals_of_the_host() {
+        clients.forge(former, incumbent, Channel::Control, &removal);
+    }
+
+    assert_eq!(clients.snapshot(incumbent).connection, Connection::Connected);
+}
+
+/// Player 1 has hosted until it vanished, and player 2 has never hosted.
+#[test]
+fn the_incumbent_believes_a_removal_that_its_lost_host_has_signed_whoever_shows_it() {
     for (signer, is_believed) in [(1, true), (2, false)] {
-        let mut clients = Clients::connected(3);
-        for (host, next) in [(0, 1), (1, 0)] {
-            clients.pass(SECOND);
+        let mut clients = Clients::connected(4);
+        // Having been this page's guest before its last term does not take a host's authority away.
+        for (host, next) in [(0, 1), (1, 0), (0, 1)] {
             clients.control(host, Control::HandOver(player(next)));
+            clients.pass(5 * SECOND);
         }
+        clients.vanish(1);
+        clients.pass(20 * SECOND);
+        assert!(clients.snapshot(0).is_host());
 
         let client = return_from_group_of(&mut clients, reloaded());
         clients.forge(client, 0, Channel::Control, &Message::Delta(removed_by(signer, &[0])));
