@@ -9,20 +9,15 @@ use alloc::vec::Vec;
 use seesaw_proof::chain::Element;
 use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::term::Claim;
-use seesaw_room::limits::ENTRIES_PER_MESSAGE;
-use seesaw_room::{LinkId, Outbox};
 use serde::{Deserialize, Serialize};
 
 use crate::commitment::{Commitment, Seal};
-use crate::message::Message;
 use crate::stage::{RoundId, StageRecord};
 
 /// A part of the replicated state; merging it is idempotent, commutative and associative.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Delta {
-    /// The term, the members and their profiles. The room encodes these, beside the game's bytes.
-    #[serde(skip)]
+    /// The term, the members and their profiles.
     pub room: RoomDelta,
     /// The stage that the host called.
     pub stage: Option<StageRecord>,
@@ -41,15 +36,6 @@ impl Delta {
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.room.is_empty() && self.stage.is_none() && self.rounds.is_empty()
-    }
-
-    /// Sends the delta, unless it is empty, in as many messages as it needs.
-    pub(crate) fn send(self, link: LinkId, out: &mut Outbox) {
-        if !self.is_empty() {
-            for part in self.into_parts(ENTRIES_PER_MESSAGE) {
-                Message::Delta(part).send(link, out);
-            }
-        }
     }
 
     /// Drops everything but the entries of rounds.
@@ -179,9 +165,6 @@ pub enum Section {
 /// A summary of a replica's state, by which two replicas find what differs (anti-entropy).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Digest {
-    /// The highest term that the replica knows; it accepts the holder as its host. The room encodes it.
-    #[serde(skip)]
-    pub claim: Option<Claim>,
     /// A hash for each section that the replica holds. Sections with equal hashes are taken to be
     /// equal.
     pub sections: Vec<(Section, u64)>,

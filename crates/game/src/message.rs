@@ -1,32 +1,31 @@
 //! The messages between the players of a game, in postcard's wire format. The room carries them as bytes.
 //!
-//! A message is one byte for its kind, followed by its fields. A reader skips a kind that it does not know, and bytes
-//! after the fields that it knows.
+//! Entries of the state travel in the room's [delta](peer::Message::Delta), whose signatures the room verifies. All other
+//! messages are its [data](peer::Message::Data): one byte for the kind, followed by the fields. A reader skips a kind that
+//! it does not know, and bytes after the fields that it knows.
 
-// To add a message between players:
+// To add a message between players, add a variant to `Message`, just before `Delta`. The compiler and the tests then ask
+// for its channel, its senders, its rate limit, its handler, its golden bytes, and its place in the fuzzer. Also:
 //
-// 1. Add a variant to `Message`, just before `Room`, and its expected bytes to `crates/game/tests/game/wire.rs`.
-// 2. Name its channel in `Message::channel`, its senders in `Message::may_come_from`, and its rate limit in
-//    `session/rate_limits.rs`. Set a limit on anything that the message makes its receiver store or send.
-// 3. Send it with `Message::send`, and handle it in `Game::route_message` (`session/messages.rs`).
-// 4. Pages of the last release skip the message. If they could then come to another result, raise `PROTOCOL_VERSION`.
-// 5. Add it to `testing/simulation/src/checkers/messages.rs` and `testing/fuzz/tests/targets/session.rs`.
-// 6. Test what happens when a player sends it without the right to do so. Then run `cargo xtask sim`.
+// 1. Set a limit on anything that the message makes its receiver store or send.
+// 2. Pages of the last release skip the message. If they could then come to another result, raise `PROTOCOL_VERSION`.
+// 3. Test what happens when a player sends it without the right to do so. Then run `cargo xtask sim`.
 
 use alloc::vec::Vec;
-use core::mem::take;
 
 use seesaw_proof::chain::Element;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::peer::{self, Bytes, Channel, DecodeError, Present, TooLongError};
+use seesaw_protocol::peer::{self, Channel, DecodeError, Present, TooLongError};
+use seesaw_room::limits::ENTRIES_PER_MESSAGE;
 use seesaw_room::{LinkId, Outbox, Relation};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use crate::commitment::SealHash;
-use crate::delta::{Checksum, Delta, Digest, LiveCount, Section};
+use crate::delta::{Checksum, Delta, Digest, LiveCount, RoundDelta, Section};
 use crate::gesture::Gesture;
-use crate::stage::{RoundId, StageTag};
+use crate::stage::{RoundId, StageRecord, StageTag};
 
 /// Counts, each with the proofs of both numbers ([`Count::elements`](crate::delta::Count::elements)). Up to seven are
 /// stored inline. A host of more than eight players sends a [`Message::Broadcast`] instead.
@@ -35,8 +34,6 @@ pub type ProvedCounts = SmallVec<[(LiveCount, [Element; 2]); 7]>;
 /// A message between two players. The order of the variants and of their fields is the wire format.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Message {
-    /// Entries of the replicated state that changed.
-    Delta(Delta),
     /// Two hashes of the sender's state.
     Checksum(Checksum),
     /// A summary of the sender's state. It is sent on a new link, when the host changes, and when two states differ in
@@ -49,13 +46,6 @@ pub enum Message {
         /// Whether the answer must also include the entries of players who are connected to the host. Those players
         /// normally send their entries themselves.
         everything: bool,
-    },
-    /// Answers a pull, in one message or several.
-    Push {
-        /// One part of the answer.
-        delta: Delta,
-        /// Whether this is the last part.
-        last: bool,
     },
     /// Counts that changed in the round that runs.
     Counts {
@@ -108,6 +98,18 @@ pub enum Message {
     CompleteCounts(Vec<(RoundId, PlayerId)>),
     /// From any player, just before its goodbye: the page is only closed or reloaded, so the player may come back.
     GoingAway,
+    /// Entries of the replicated state that changed. Plain data never decodes to this variant or the next, because
+    /// nobody verifies signatures in it.
+    #[serde(skip)]
+    Delta(Delta),
+    /// Answers a pull, in one message or several.
+    #[serde(skip)]
+    Push {
+        /// One part of the answer.
+        delta: Delta,
+        /// Whether this is the last part.
+        last: bool,
+    },
     /// A message of the room that has no bytes of the game. A session leaves these to its room.
     #[serde(skip)]
     Room(peer::Message),
@@ -130,8 +132,7 @@ pub enum Vote {
 /// A host's report of who is there.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
-    /// The connected players. The room encodes these, beside the game's bytes.
-    #[serde(skip)]
+    /// The connected players.
     pub players: Vec<Present>,
     /// The present pause ([`StageRecord::pause_id`](crate::stage::StageRecord::pause_id)); `None` in a round.
     pub pause: Option<RoundId>,
@@ -203,65 +204,85 @@ impl Message {
     /// Sends the message on its channel.
     #[inline]
     pub(crate) fn send(self, link: LinkId, out: &mut Outbox) {
-        let channel = self.channel();
-        let message = self.wrap(&mut |message| out.encode_data(message));
-        out.send_on(link, channel, message);
-    }
-
-    /// Puts the message into the room's message that carries it. `encode` makes the game's bytes.
-    #[inline]
-    pub(crate) fn wrap(self, encode: &mut dyn FnMut(&Self) -> Bytes) -> peer::Message {
-        if let Self::Room(message) = self {
-            return message;
-        }
-        let data = encode(&self);
         match self {
-            Self::Delta(delta) | Self::Push { delta, .. } => peer::Message::Delta(delta.room, data),
-            Self::Digest(digest) => peer::Message::Digest(digest.claim, data),
-            Self::Presence(report) => peer::Message::Presence(report.players, data),
-            _ => peer::Message::Data(data),
+            Self::Delta(_) | Self::Push { .. } | Self::Room(_) => out.send(link, self.wrap()),
+            _ => out.send_data(link, self.channel(), &self),
         }
     }
 
-    /// Takes the game's message out of the room's. Fails if it is in another kind than [`wrap`](Self::wrap) chooses,
-    /// because the room verifies only the signatures in a [`peer::Message::Delta`].
-    pub(crate) fn unwrap(carrier: &mut peer::Message) -> Result<Self, DecodeError> {
+    /// The room's message that carries this one.
+    pub(crate) fn wrap(self) -> peer::Message {
+        match self {
+            Self::Delta(delta) => Entries::wrap(delta, Occasion::Change),
+            Self::Push { delta, last } => Entries::wrap(delta, Occasion::Answer { last }),
+            Self::Room(message) => message,
+            _ => peer::Message::Data(peer::plain_bytes(&self).into()),
+        }
+    }
+
+    /// The game's message in the room's.
+    pub(crate) fn unwrap(carrier: peer::Message) -> Result<Self, DecodeError> {
         match carrier {
-            // The room sends a removed host its removal by itself.
-            peer::Message::Delta(room, data) if data.is_empty() => {
-                Ok(Self::Delta(Delta::from(take(room))))
-            }
-            peer::Message::Delta(room, data) => {
-                let mut message = Self::from_data(data)?;
-                match &mut message {
-                    Self::Delta(delta) | Self::Push { delta, .. } => delta.room = take(room),
-                    _ => return Err(DecodeError::Malformed),
-                }
-                Ok(message)
-            }
-            peer::Message::Digest(claim, data) => match Self::from_data(data)? {
-                Self::Digest(digest) => Ok(Self::Digest(Digest { claim: *claim, ..digest })),
-                _ => Err(DecodeError::Malformed),
-            },
-            peer::Message::Presence(players, data) => match Self::from_data(data)? {
-                Self::Presence(report) => {
-                    Ok(Self::Presence(Report { players: take(players), ..report }))
-                }
-                _ => Err(DecodeError::Malformed),
-            },
-            peer::Message::Data(data) => match Self::from_data(data)? {
-                Self::Delta(_) | Self::Push { .. } | Self::Digest(_) | Self::Presence(_) => {
-                    Err(DecodeError::Malformed)
-                }
-                message => Ok(message),
-            },
-            other => Ok(Self::Room(other.clone())),
+            peer::Message::Delta(room, data) => Ok(Entries::decode(&data)?.into_message(room)),
+            peer::Message::Data(data) => Self::from_data(&data),
+            other => Ok(Self::Room(other)),
         }
     }
 
-    /// Decodes the game's bytes in a message of the room. The fields that the room encodes are left empty.
+    /// Decodes the bytes of the room's [data](peer::Message::Data).
     pub(crate) fn from_data(data: &[u8]) -> Result<Self, DecodeError> {
         postcard::from_bytes(data).map_err(|_| DecodeError::Malformed)
+    }
+}
+
+/// Sends a delta, unless it is empty, in as many messages as it needs.
+pub(crate) fn send_delta(delta: Delta, link: LinkId, out: &mut Outbox) {
+    if delta.is_empty() {
+        return;
+    }
+    for part in delta.into_parts(ENTRIES_PER_MESSAGE) {
+        Message::Delta(part).send(link, out);
+    }
+}
+
+/// The game's part of the room's [delta](peer::Message::Delta).
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Entries {
+    occasion: Occasion,
+    stage: Option<StageRecord>,
+    pub(crate) rounds: Vec<RoundDelta>,
+}
+
+/// Why entries are sent.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+enum Occasion {
+    #[default]
+    Change,
+    Answer {
+        last: bool,
+    },
+}
+
+impl Entries {
+    fn wrap(Delta { room, stage, rounds }: Delta, occasion: Occasion) -> peer::Message {
+        peer::Message::Delta(room, peer::plain_bytes(&Self { occasion, stage, rounds }).into())
+    }
+
+    pub(crate) fn decode(data: &[u8]) -> Result<Self, DecodeError> {
+        if data.is_empty() {
+            // The room sends a removed host its removal by itself.
+            return Ok(Self::default());
+        }
+        postcard::from_bytes(data).map_err(|_| DecodeError::Malformed)
+    }
+
+    /// The message that these entries make together with the room's.
+    pub(crate) fn into_message(self, room: RoomDelta) -> Message {
+        let delta = Delta { room, stage: self.stage, rounds: self.rounds };
+        match self.occasion {
+            Occasion::Change => Message::Delta(delta),
+            Occasion::Answer { last } => Message::Push { delta, last },
+        }
     }
 }
 
@@ -271,7 +292,7 @@ impl Message {
 ///
 /// [`TooLongError`] if the message is longer than [`MESSAGE_BYTES`](seesaw_protocol::limits::MESSAGE_BYTES).
 pub fn encode(message: &Message) -> Result<Vec<u8>, TooLongError> {
-    peer::encode(&message.clone().wrap(&mut |message| peer::plain_bytes(message).into()))
+    peer::encode(&message.clone().wrap())
 }
 
 /// Decodes the bytes on a link, for a program that watches it.
@@ -280,5 +301,5 @@ pub fn encode(message: &Message) -> Result<Vec<u8>, TooLongError> {
 ///
 /// A [`DecodeError`] with the reason if the bytes do not begin with a valid message.
 pub fn decode(bytes: &[u8]) -> Result<Message, DecodeError> {
-    Message::unwrap(&mut peer::decode(bytes)?)
+    Message::unwrap(peer::decode(bytes)?)
 }

@@ -9,7 +9,7 @@
 //    trait `seesaw_room::Application`.
 //    - The sender requests the signature with `Command::Sign`. The signature arrives later, as a `Change::Signed` in
 //      `handle_change`.
-//    - The receiver lists the signatures to verify in `add_checks`. Add the new signature there.
+//    - The receiver lists the signatures to verify in `read_entries`. Add the new signature there.
 // 4. In `testing/sessions/tests/session/attacks`, test a forged signature, a replayed signature, and a signature
 //    from another room.
 

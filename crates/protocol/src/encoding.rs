@@ -28,21 +28,6 @@ pub(crate) fn append(bytes: Vec<u8>, data: &impl Serialize) -> Vec<u8> {
     postcard::serialize_with_flavor(data, Appender(bytes)).expect("plain data is always encodable")
 }
 
-/// Encodes [`Bytes`](crate::peer::Bytes) in one piece, where their own implementation goes byte by byte.
-pub(crate) mod as_bytes {
-    use serde::{Deserialize, Deserializer, Serializer};
-
-    use crate::peer::Bytes;
-
-    pub(crate) fn serialize<S: Serializer>(bytes: &Bytes, to: S) -> Result<S::Ok, S::Error> {
-        to.serialize_bytes(bytes)
-    }
-
-    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Bytes, D::Error> {
-        <&[u8]>::deserialize(from).map(Bytes::from_slice)
-    }
-}
-
 /// A postcard flavor that appends to a vector. Ids and chain elements are serialised byte by byte, and
 /// [`postcard::to_extend`] would create an iterator for each byte.
 struct Appender(Vec<u8>);

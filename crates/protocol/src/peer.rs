@@ -17,7 +17,6 @@ use smallvec::SmallVec;
 
 use crate::application::ApplicationId;
 use crate::delta::RoomDelta;
-use crate::encoding::as_bytes;
 pub use crate::encoding::{plain_bytes, plain_bytes_into};
 use crate::id::{PlayerId, Replica, RoomId};
 use crate::invitation::InviteProof;
@@ -93,15 +92,15 @@ pub enum Message {
     /// Entries of the room's replicated state, and those of the application that must be merged with them. On the
     /// control channel.
     Delta(RoomDelta, #[serde(with = "as_bytes")] Bytes),
-    /// The highest term that the sender knows, and the application's summary of its state. A host and its guest send
-    /// it from time to time. On the control channel.
-    Digest(Option<Claim>, #[serde(with = "as_bytes")] Bytes),
+    /// The highest term that the sender knows. A host and its guest send it when they compare their states. On the
+    /// control channel.
+    Digest(Option<Claim>),
     /// Announces the host's term: the sender's own, when it takes over as host, or another's, when
     /// the sender knows a higher term than the receiver. On the control channel.
     Claim(Claim),
-    /// From the host, on the control channel: the connected players, and what the application knows about them. They
-    /// are in the order of their seats, with displays last. The first that is not the host is its successor.
-    Presence(Vec<Present>, #[serde(with = "as_bytes")] Bytes),
+    /// From the host, on the control channel: the connected players. They are in the order of their seats, with
+    /// displays last. The first that is not the host is its successor.
+    Presence(Vec<Present>),
     /// The second message on every link, from each side, on the control channel, once the other
     /// side's hello has arrived. Both parts cover the sender's statement of the handshake
     /// ([`Transcript::statement`](crate::handshake::Transcript::statement)).
@@ -130,7 +129,7 @@ impl Message {
         match self {
             Self::Claim(claim) => Some(claim),
             Self::Hello(Hello { claim, .. })
-            | Self::Digest(claim, _)
+            | Self::Digest(claim)
             | Self::Delta(RoomDelta { claim, .. }, _) => claim.as_mut(),
             Self::Proof { .. }
             | Self::Refused(_)
@@ -302,6 +301,17 @@ pub fn encode(message: &Message) -> Result<Vec<u8>, TooLongError> {
     encode_into(message, &mut bytes).map(|()| bytes)
 }
 
+/// Encodes a value of the application as a [`Message::Data`] into a buffer, replacing the buffer's contents.
+///
+/// # Errors
+///
+/// [`TooLongError`] if the message is longer than [`MESSAGE_BYTES`].
+pub fn encode_data_into(data: &impl Serialize, bytes: &mut Vec<u8>) -> Result<(), TooLongError> {
+    plain_bytes_into(data, bytes);
+    mark_as_data(bytes);
+    check_length(bytes)
+}
+
 /// Encodes a message into a buffer, replacing the buffer's contents.
 ///
 /// # Errors
@@ -311,13 +321,23 @@ pub fn encode_into(message: &Message, bytes: &mut Vec<u8>) -> Result<(), TooLong
     if let Message::Data(data) = message {
         bytes.clear();
         bytes.extend_from_slice(data);
-        if let Some(kind) = bytes.first_mut() {
-            debug_assert!(*kind < APPLICATION_KIND, "an application has 128 kinds");
-            *kind |= APPLICATION_KIND;
-        }
+        mark_as_data(bytes);
     } else {
         plain_bytes_into(message, bytes);
     }
+    check_length(bytes)
+}
+
+#[inline]
+fn mark_as_data(bytes: &mut [u8]) {
+    if let Some(kind) = bytes.first_mut() {
+        debug_assert!(*kind < APPLICATION_KIND, "an application has 128 kinds");
+        *kind |= APPLICATION_KIND;
+    }
+}
+
+#[inline]
+const fn check_length(bytes: &[u8]) -> Result<(), TooLongError> {
     if bytes.len() > MESSAGE_BYTES { Err(TooLongError { len: bytes.len() }) } else { Ok(()) }
 }
 
@@ -351,4 +371,19 @@ fn hello_version(bytes: &[u8]) -> Option<u32> {
         return None;
     }
     postcard::take_from_bytes(rest).ok().map(|(version, _)| version)
+}
+
+/// Encodes [`Bytes`] in one piece, where their own implementation goes byte by byte.
+mod as_bytes {
+    use serde::{Deserialize, Deserializer, Serializer};
+
+    use super::Bytes;
+
+    pub(super) fn serialize<S: Serializer>(bytes: &Bytes, to: S) -> Result<S::Ok, S::Error> {
+        to.serialize_bytes(bytes)
+    }
+
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Bytes, D::Error> {
+        <&[u8]>::deserialize(from).map(Bytes::from_slice)
+    }
 }

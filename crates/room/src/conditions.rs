@@ -21,3 +21,7 @@ pub struct Conditions {
     /// [replace](crate::Room::replace_invitation) them.
     pub invite_codes: Option<InviteCodes>,
 }
+
+/// Tells one gathering of a room's players from the next; see [`Application::lobby`](crate::Application::lobby).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LobbyId(pub u16);

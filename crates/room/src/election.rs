@@ -34,6 +34,7 @@ use seesaw_protocol::term::{Claim, Term};
 use seesaw_protocol::time::Instant;
 
 use self::log::ElectionLog;
+use crate::conditions::LobbyId;
 use crate::connections::{CloseCause, Link};
 use crate::input::LinkId;
 use crate::limits;
@@ -41,7 +42,6 @@ use crate::outbox::Outbox;
 use crate::output::RefusalReason;
 use crate::peers::{LostPeer, Peer, PingPace};
 use crate::role::Role;
-use crate::room::LobbyId;
 use crate::state::RoomState;
 use crate::status::Ending;
 use crate::token_bucket::TokenBucket;

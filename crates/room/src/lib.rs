@@ -122,14 +122,14 @@ pub use status::{Connection, Ending};
 // These are needed only by a crate that implements `Application` itself.
 pub use {
     clock::{Clock, ClockJump},
-    conditions::Conditions,
+    conditions::{Conditions, LobbyId},
     identity::Identity,
     keys::Keys,
     membership::{Membership, Presence},
     outbox::Outbox,
     peers::{Checks, Peer, Peers},
     role::{Relation, Role},
-    room::{Application, Change, LobbyId, Room, Step, View},
+    room::{Application, Change, Room, Step, View},
     state::{RoomKeys, RoomState},
 };
 

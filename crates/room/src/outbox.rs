@@ -126,25 +126,29 @@ impl Outbox {
     }
 
     /// Sends a message on the live channel.
-    pub fn send_live(&mut self, link: LinkId, message: &Message) {
+    pub(crate) fn send_live(&mut self, link: LinkId, message: &Message) {
         if let Some(bytes) = self.encode(message) {
             self.command(Command::Send { link, channel: Channel::Live, bytes });
         }
     }
 
-    /// Sends a message on this channel.
+    /// Sends a value of the application as a [`Message::Data`].
     #[inline]
-    pub fn send_on(&mut self, link: LinkId, channel: Channel, message: Message) {
+    pub fn send_data(&mut self, link: LinkId, channel: Channel, data: &impl Serialize) {
+        let Some(bytes) = self.encode_data(data) else { return };
         match channel {
-            Channel::Control => self.send(link, message),
-            Channel::Live => self.send_live(link, &message),
+            Channel::Control => self.send_encoded(link, bytes),
+            Channel::Live => self.command(Command::Send { link, channel, bytes }),
         }
     }
 
-    /// Encodes a value of the application, to be sent as the bytes in a [`Message`]. A short one needs no allocation.
-    pub fn encode_data(&mut self, data: &impl Serialize) -> Bytes {
-        peer::plain_bytes_into(data, &mut self.encoded);
-        Bytes::from_slice(&self.encoded)
+    /// Encodes a value of the application as a [`Message::Data`], for sending it to many peers. A short one needs no
+    /// allocation. Returns `None` if it exceeds the size limit, which is a bug.
+    #[inline]
+    pub fn encode_data(&mut self, data: &impl Serialize) -> Option<Bytes> {
+        let fits = peer::encode_data_into(data, &mut self.encoded).is_ok();
+        debug_assert!(fits, "a message of our own is over the bound");
+        fits.then(|| Bytes::from_slice(&self.encoded))
     }
 
     /// Schedules a save, because something has changed that must survive a reload.
@@ -193,7 +197,7 @@ impl Outbox {
 
     /// Encodes a message. Returns `None` if it exceeds the size limit, which is a bug: deltas are split to
     /// fit, and every other message is small.
-    pub fn encode(&mut self, message: &Message) -> Option<Bytes> {
+    pub(crate) fn encode(&mut self, message: &Message) -> Option<Bytes> {
         let fits = peer::encode_into(message, &mut self.encoded).is_ok();
         debug_assert!(fits, "a message of our own is over the bound");
         fits.then(|| Bytes::from_slice(&self.encoded))

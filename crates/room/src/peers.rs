@@ -39,7 +39,6 @@ pub(crate) use peer::LostPeer;
 pub use peer::Peer;
 use rate_limits::PlayerLimits;
 pub use verification::Checks;
-pub(crate) use verification::Context;
 
 /// The other ends of all links. A link is *established* once it has a [`Peer`].
 #[derive(Clone, Debug, Default)]

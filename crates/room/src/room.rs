@@ -46,7 +46,7 @@ use crate::persistence::{FORMAT, Saved, Start};
 use crate::state::RoomState;
 use crate::status::Ending;
 use crate::terms::{self, Terms};
-pub use application::{Application, Change, LobbyId, Step};
+pub use application::{Application, Change, Step};
 use link_log::LinkLog;
 pub use view::View;
 

@@ -172,7 +172,7 @@ impl ByzantinePlayers {
             2 => (
                 "byzantine: flood of digests",
                 Channel::Control,
-                Message::Digest(Digest { claim: None, sections: vec![(Section::Stage, 1)] }),
+                Message::Digest(Digest { sections: vec![(Section::Stage, 1)] }),
             ),
             3 => {
                 let vote = Message::Vote { pause: FIRST_ROUND, vote: Vote::Hold };
@@ -492,7 +492,7 @@ impl ByzantinePlayers {
     fn digest(&mut self) -> Message {
         let round = Section::Counts(RoundId { match_no: u16::MAX, round_no: 7 });
         let sections = vec![(Section::Members, self.rng.bits()), (round, self.rng.bits())];
-        Message::Digest(Digest { claim: None, sections })
+        Message::Digest(Digest { sections })
     }
 
     fn reaction(&mut self) -> Gesture {

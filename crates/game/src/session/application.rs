@@ -1,6 +1,7 @@
 //! The game as the application of a room: its answers to the room's questions, and its reactions to what happens there.
 
 use alloc::vec::Vec;
+use core::mem::take;
 
 use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
@@ -20,7 +21,7 @@ use crate::admission::Admission;
 use crate::delta::Delta;
 use crate::event::GameEvent;
 use crate::limits;
-use crate::message::{Message, Report};
+use crate::message::{Entries, Message, Report};
 use crate::settings::Settings;
 use crate::stage::{RoundId, Stage, StageRecord};
 
@@ -58,7 +59,17 @@ impl Application for Game {
         channel: Channel,
         message: &mut peer::Message,
     ) -> Result<(), RefusalReason> {
-        self.receive_message(room, link, channel, &mut Message::unwrap(message)?)
+        match message {
+            peer::Message::Data(data) => {
+                self.receive_message(room, link, channel, &mut Message::from_data(data)?)
+            }
+            peer::Message::Delta(of_room, _) => {
+                let entries = self.unverified.remove(&link).ok_or(RefusalReason::OutOfPlace)?;
+                self.receive_message(room, link, channel, &mut entries.into_message(take(of_room)))
+            }
+            // The room has handled its other messages.
+            _ => Ok(()),
+        }
     }
 
     /// Passes a change in the room, such as a new link or a new role, to the owner that it concerns.
@@ -73,6 +84,7 @@ impl Application for Game {
             Change::Unlinked(link) => {
                 replication.remove_link(link);
                 self.rate_limits.remove_link(link);
+                self.unverified.remove(&link);
             }
             Change::Congestion { link, is_congested } => {
                 replication.set_congested(link, is_congested);
@@ -143,12 +155,13 @@ impl Application for Game {
 
     /// Lists the signatures of a delta's new commitments for the room to verify. Also reports the work of checking the
     /// delta's seals, in units of one signature check.
-    fn add_checks(&self, data: &[u8], checks: &mut Checks<'_>) -> Result<(), RefusalReason> {
-        let Ok(Message::Delta(delta) | Message::Push { delta, .. }) = Message::from_data(data)
-        else {
-            // Other bytes have no entries of the game, and `receive` judges them.
-            return Ok(());
-        };
+    fn read_entries(
+        &mut self,
+        link: LinkId,
+        data: &[u8],
+        checks: &mut Checks,
+    ) -> Result<(), RefusalReason> {
+        let delta = Entries::decode(data)?;
         let state = self.replication.state();
         let mut hash_count = 0_u32;
         for entries in &delta.rounds {
@@ -173,10 +186,11 @@ impl Application for Game {
         let cost_in_signatures =
             usize::try_from(hash_count).unwrap_or(usize::MAX) / limits::HASHES_PER_SIGNATURE;
         checks.add_work(cost_in_signatures);
+        self.unverified.insert(link, delta);
         Ok(())
     }
 
-    /// Sends the room's presence report with who is ready and who is away, and then whether the scores are final.
+    /// Sends the presence report with who is ready and who is away, and then whether the scores are final.
     fn send_presence(&self, room: &mut Room, link: LinkId, players: Vec<Present>) {
         let state = self.replication.state();
         let report = Report {

@@ -6,6 +6,7 @@ mod removal;
 
 use alloc::collections::VecDeque;
 
+use litemap::LiteMap;
 use seesaw_proof::key::{SignedBy, Statement};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::time::Instant;
@@ -20,6 +21,7 @@ use crate::action::{Action, Control};
 use crate::delta::Delta;
 use crate::event::GameEvent;
 use crate::limits;
+use crate::message::Entries;
 use crate::profile::GameProfile;
 use crate::stage::RoundId;
 
@@ -30,6 +32,8 @@ pub(crate) struct Game {
     pub(super) rounds: Rounds,
     pub(super) attendance: Attendance,
     pub(super) rate_limits: RateLimits,
+    /// The entries of each link's last delta, while the room verifies their signatures.
+    pub(super) unverified: LiteMap<LinkId, Entries>,
     has_chosen_to_leave: bool,
     /// The player whose removal still waits for its signature, and after which the invitation is to be replaced.
     replaces_invitation_after: Option<PlayerId>,
@@ -49,6 +53,7 @@ impl Game {
             rounds,
             attendance: Attendance::default(),
             rate_limits: RateLimits::default(),
+            unverified: LiteMap::new(),
             has_chosen_to_leave: false,
             replaces_invitation_after: None,
             tasks: VecDeque::new(),

@@ -76,8 +76,10 @@ impl Game {
                 self.receive_delta(room, origin, delta)?;
             }
             Message::Presence(report) => {
+                let now = view.now;
+                room.receive_presence(self, &mut report.players);
                 self.rounds.receive_votes(report);
-                self.attendance.receive_report(report, view.now);
+                self.attendance.receive_report(report, now);
             }
             Message::Vote { pause, vote } => {
                 self.run_rounds(room, |rounds, context, _| {
@@ -137,10 +139,7 @@ impl Game {
             room.close(self, link);
             return Ok(());
         };
-        let out = room.outbox();
-        let parts =
-            parts.into_iter().map(|part| part.wrap(&mut |part| out.encode_data(part))).collect();
-        room.send_answer(link, parts)
+        room.send_answer(link, parts.into_iter().map(Message::wrap).collect())
     }
 
     /// Handles counts from the live channel. The proved ones are checked and merged like any other delta.

@@ -24,11 +24,11 @@ use seesaw_protocol::time::Instant;
 
 use crate::changes::{Changes, MergeOutcome};
 use crate::delta::{Delta, Section};
-use crate::limits;
 use crate::match_numbers::MatchRateLimit;
 use crate::stage::RoundId;
 use crate::state::{GameState, Span, following_round};
 use crate::writer::Writer;
+use crate::{limits, message};
 use absences::Absences;
 pub(super) use admission::{Origin, Screened, leads_to_host};
 use anti_entropy::AntiEntropy;
@@ -198,7 +198,7 @@ impl Replication {
                 out.wake_at(at);
             }
             if let Some(keys) = due.control {
-                state.delta(&keys).send(link, out);
+                message::send_delta(state.delta(&keys), link, out);
             }
             if let Some(keys) = due.live {
                 live_counts::send(link, state, keys.as_slice(), out);
@@ -251,7 +251,7 @@ impl Replication {
     fn send_control(&mut self, link: LinkId, holds_commitments: bool, out: &mut Outbox) {
         let Some(remote) = self.remotes.get_mut(&link) else { return };
         if let Some(keys) = remote.deltas.take_control(holds_commitments) {
-            self.replicated.state().delta(&keys).send(link, out);
+            message::send_delta(self.replicated.state().delta(&keys), link, out);
         }
     }
 
@@ -269,7 +269,7 @@ impl Replication {
             let counts = state.section(Section::Counts(span.round));
             changes.extend(&if role.is_host() { counts } else { counts.of(self.me) });
         }
-        state.delta(&changes).send(link, out);
+        message::send_delta(state.delta(&changes), link, out);
     }
 }
 

@@ -13,12 +13,12 @@ use super::rounds::Declaration;
 use crate::delta::Delta;
 
 pub(super) fn encode(state: &Delta, declaration: &Declaration) -> Vec<u8> {
-    plain_bytes(&(state, declaration))
+    plain_bytes(&(&state.stage, &state.rounds, declaration))
 }
 
 /// The whole state in a saved session, and its declaration. If the game's part can't be read, only the room's entries
 /// remain.
 pub(super) fn decode(saved: &Saved) -> (Delta, Declaration) {
-    let (entries, declaration) = postcard::from_bytes(&saved.data).unwrap_or_default();
-    (Delta { room: saved.state.clone(), ..entries }, declaration)
+    let (stage, rounds, declaration) = postcard::from_bytes(&saved.data).unwrap_or_default();
+    (Delta { room: saved.state.clone(), stage, rounds }, declaration)
 }

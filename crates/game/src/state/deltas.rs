@@ -145,7 +145,7 @@ impl GameState {
             let known = known.iter().find(|(other, _)| *other == section);
             known.copied().unwrap_or_else(|| (section, self.hash(section)))
         };
-        Digest { claim: self.claim(), sections: self.sections().map(hash).collect() }
+        Digest { sections: self.sections().map(hash).collect() }
     }
 
     /// The sections that a replica with digest `theirs` holds, and in which it differs from this one. A
@@ -175,7 +175,6 @@ impl GameState {
     fn hash(&self, section: Section) -> u64 {
         let delta = self.delta(&self.section(section));
         let mut hasher = fnv::FnvHasher::default();
-        hasher.write(&plain_bytes(&delta.room));
         hasher.write(&plain_bytes(&delta));
         hasher.finish()
     }

@@ -13,7 +13,7 @@ use seesaw_proof::chain::Element;
 use seesaw_proof::key::{PublicKey, Signature, SignedBy};
 use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::peer::{self, DecodeError, Present, plain_bytes};
+use seesaw_protocol::peer::{self, DecodeError, Present};
 use seesaw_protocol::term::{Claim, Term};
 use seesaw_protocol::time::RoomTime;
 
@@ -97,34 +97,39 @@ fn golden() -> Vec<(Message, String)> {
     };
     vec![
         (Message::Delta(delta()), format!("00 {whole}")),
-        (Message::Checksum(Checksum { counts: 1, rest: 300 }), "01 01ac02".into()),
-        (
-            Message::Digest(Digest { claim: Some(claim()), sections: vec![COUNTS] }),
-            "02 01 040102 07".into(),
-        ),
+        (Message::Checksum(Checksum { counts: 1, rest: 300 }), "00 01ac02".into()),
+        (Message::Digest(Digest { sections: vec![COUNTS] }), "01 01 040102 07".into()),
         (
             Message::Pull { sections: vec![Section::Stage, Section::Members], everything: true },
-            "03 020001 01".into(),
+            "02 020001 01".into(),
         ),
-        (Message::Push { delta: delta(), last: true }, format!("04 {whole} 01")),
+        (Message::Push { delta: delta(), last: true }, format!("0101 {whole}")),
         (
             Message::Counts { stage: TAG, counts: vec![(live_count(0), count().elements)].into() },
-            format!("05 abcd 01 0702c801{counted}"),
+            format!("03 abcd 01 0702c801{counted}"),
         ),
-        (broadcast(vec![live_count(3)]), "06 abcd 00 01 870602c801".into()),
-        (Message::Presence(report), format!("07 010102 0101 01 0102 01{P} 01")),
-        (Message::Vote { pause: ROUND, vote: Vote::Hold }, "08 010202".into()),
-        (Message::Gesture(warm_up()), "09 0002c801".into()),
-        (Message::Gestures(vec![(PLAYER, react())]), format!("0a 01{P}0105")),
+        (broadcast(vec![live_count(3)]), "04 abcd 00 01 870602c801".into()),
+        (Message::Presence(report), format!("05 01{P}00 010102 0101 01 0102 01{P} 01")),
+        (Message::Vote { pause: ROUND, vote: Vote::Hold }, "06 010202".into()),
+        (Message::Gesture(warm_up()), "07 0002c801".into()),
+        (Message::Gestures(vec![(PLAYER, react())]), format!("08 01{P}0105")),
         (
             Message::CountClosed { round: ROUND, hash: Some(seal_hash()) },
-            format!("0b 0102 01{HASH}"),
+            format!("09 0102 01{HASH}"),
         ),
-        (Message::Reveal { round: ROUND, hash: None }, "0c 0102 00".into()),
-        (Message::FinalScores(seal_hash()), format!("0d {HASH}")),
-        (Message::CompleteCounts(vec![(ROUND, PLAYER)]), format!("0e 01 0102{P}")),
-        (Message::GoingAway, "0f".into()),
+        (Message::Reveal { round: ROUND, hash: None }, "0a 0102 00".into()),
+        (Message::FinalScores(seal_hash()), format!("0b {HASH}")),
+        (Message::CompleteCounts(vec![(ROUND, PLAYER)]), format!("0c 01 0102{P}")),
+        (Message::GoingAway, "0d".into()),
     ]
+}
+
+/// The game's bytes in the room's message that carries `message`.
+fn games_bytes(message: &Message) -> Vec<u8> {
+    match peer::decode(&encode(message).expect("it is small")) {
+        Ok(peer::Message::Delta(_, bytes) | peer::Message::Data(bytes)) => bytes.to_vec(),
+        other => panic!("{other:?}"),
+    }
 }
 
 /// Decodes the game's bytes in the room's message for data.
@@ -159,7 +164,7 @@ fn hex(text: &str) -> Vec<u8> {
 #[test]
 fn messages_encode_to_their_golden_bytes() {
     for (message, bytes) in golden() {
-        assert_eq!(plain_bytes(&message), hex(&bytes), "{message:?}");
+        assert_eq!(games_bytes(&message), hex(&bytes), "{message:?}");
         assert_eq!(decode(&encode(&message).expect("it is small")), Ok(message));
     }
 }
@@ -167,14 +172,25 @@ fn messages_encode_to_their_golden_bytes() {
 #[test]
 fn the_kinds_and_the_fields_that_a_later_version_adds_are_skipped() {
     assert_eq!(decode_data(&hex("64 c0ffee")), Ok(Message::Unknown));
-    assert_eq!(decode_data(&hex("0f c0ffee")), Ok(Message::GoingAway));
+    assert_eq!(decode_data(&hex("0d c0ffee")), Ok(Message::GoingAway));
+}
+
+#[test]
+fn every_kind_of_data_has_golden_bytes() {
+    let first_byte = |(message, _): (Message, _)| encode(&message).expect("it is small")[0];
+    let covered: Vec<_> = golden().into_iter().map(first_byte).collect();
+
+    for kind in 128..=u8::MAX {
+        assert!(covered.contains(&kind) || decode(&[kind]) == Ok(Message::Unknown), "kind {kind}");
+    }
 }
 
 /// The room verifies no signatures in data.
 #[test]
-fn a_delta_is_refused_as_plain_data() {
-    for message in [Message::Delta(delta()), Message::Push { delta: delta(), last: true }] {
-        assert_eq!(decode_data(&plain_bytes(&message)), Err(DecodeError::Malformed));
+fn no_data_is_a_delta() {
+    for kind in 0..128 {
+        let decoded = decode_data(&[[kind].as_slice(), &[0; 64]].concat());
+        assert!(!matches!(decoded, Ok(Message::Delta(_) | Message::Push { .. })), "kind {kind}");
     }
 }
 
@@ -191,7 +207,7 @@ fn a_placed_replica_names_a_player_of_the_roster() {
 
 #[test]
 fn a_reaction_beyond_the_last_is_refused() {
-    assert_eq!(decode_data(&hex("090106")), Err(DecodeError::Malformed));
+    assert_eq!(decode_data(&hex("070106")), Err(DecodeError::Malformed));
 }
 
 proptest! {

@@ -94,9 +94,9 @@ fn golden() -> Vec<(Message, String)> {
             Message::Delta(delta(), data()),
             format!("05 0102{P}03{signed} 01{P}01{signed} 01{P}02{P}03{by} 01{P}{profile} 02c0de"),
         ),
-        (Message::Digest(None, data()), "06 00 02c0de".into()),
+        (Message::Digest(None), "06 00".into()),
         (Message::Claim(claim()), format!("07 02{P}03{signed}")),
-        (Message::Presence(vec![present(Some(300))], data()), format!("08 01{P}01ac02 02c0de")),
+        (Message::Presence(vec![present(Some(300))]), format!("08 01{P}01ac02")),
         (proof, format!("09 40{} {}", "cc".repeat(64), format!("10{}", "00".repeat(16)).repeat(4))),
         (Message::HandOver, "0a".into()),
         (Message::Suspect(TERM), format!("0b 02{P}03")),
@@ -140,7 +140,7 @@ fn a_hello_of_another_version_is_reported_with_its_version() {
 fn a_long_message_is_refused_with_its_length() {
     let len = MESSAGE_BYTES + 1;
     assert_eq!(decode(&vec![2; len]), Err(DecodeError::TooLong { len }));
-    let presence = Message::Presence(vec![present(None); MESSAGE_BYTES / 9 + 1], Bytes::new());
+    let presence = Message::Presence(vec![present(None); MESSAGE_BYTES / 9 + 1]);
     assert!(encode(&presence).is_err());
 }
 

@@ -9,10 +9,10 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::time::Instant;
 
 use super::context::Context;
+use crate::conditions::LobbyId;
 use crate::limits;
 use crate::outbox::Outbox;
 use crate::role::Role;
-use crate::room::LobbyId;
 use crate::state::RoomState;
 
 /// The hosts that are *away*: lost in the application's present lobby, and not hosting again yet.

@@ -6,18 +6,19 @@
 //! 4. It is refused if it may not come at this point ([`is_expected`]).
 //! 5. The shell verifies its signatures ([`verification`]).
 
+use seesaw_protocol::id::RoomId;
 use seesaw_protocol::peer::{self, Channel, Message};
 use seesaw_protocol::time::Instant;
 
 use super::contact::{Buffering, Contact};
 use super::unverified::Unverified;
-use super::verification::{self, Context};
+use super::verification::{self, Checks};
 use super::{Peer, Peers};
 use crate::connections::Connections;
 use crate::input::LinkId;
-use crate::limits;
 use crate::outbox::Outbox;
 use crate::output::{Command, RefusalReason};
+use crate::state::RoomState;
 
 impl Peers {
     /// Charges a received message to its link's rate limit. A message on a closed link passes, and `read` drops it.
@@ -40,23 +41,20 @@ impl Peers {
         }
     }
 
-    /// Decodes and checks bytes that have just arrived, or that were buffered. Returns `Ok(None)` if there is nothing
-    /// to handle now: the message was buffered or dropped, or the shell must verify its signatures first.
+    /// Decodes and checks bytes that have just arrived, or that were buffered. Returns `Ok(None)` if the message was
+    /// buffered or dropped. The signatures in the message are [yet to be verified](Self::verify).
     pub(crate) fn read(
         &mut self,
+        now: Instant,
         id: LinkId,
         channel: Channel,
         bytes: &[u8],
-        context: &Context,
-        out: &mut Outbox,
     ) -> Result<Option<Message>, RefusalReason> {
-        let now = context.now;
         let Some(contact) = self.contacts.get_mut(&id) else { return Ok(None) };
         if let Some(peer) = contact.peer_mut() {
             peer.liveness.record_message(now);
         }
-        let player = contact.peer().map(Peer::player);
-        let is_established = player.is_some();
+        let is_established = contact.peer().is_some();
 
         match channel {
             // A live message can overtake the end of the handshake on the control channel, so drop it without blame.
@@ -70,24 +68,45 @@ impl Peers {
             },
         }
 
-        let mut message = peer::decode(bytes)?;
-        if let Message::Presence(players, _) = &mut message {
-            // An honest host never reports more players than that.
-            players.truncate(limits::LINKS);
-        }
+        let message = peer::decode(bytes)?;
         if !contact.rate_limits.charge_by_kind(now, &message) {
             return Err(RefusalReason::Flood);
         }
         if !is_expected(&message, channel, is_established) {
             return Err(RefusalReason::OutOfPlace);
         }
+        Ok(Some(message))
+    }
 
-        let (checks, cost) = verification::checks(context, contact.handshake(), &message)?;
+    /// The signatures of the room in a message that was [read](Self::read), except those that `state` holds.
+    pub(crate) fn checks(
+        &self,
+        id: LinkId,
+        message: &Message,
+        room: RoomId,
+        state: &RoomState,
+    ) -> Result<Checks, RefusalReason> {
+        let handshake = self.contacts.get(&id).and_then(Contact::handshake);
+        verification::checks(room, state, handshake, message)
+    }
+
+    /// Asks the shell to verify the signatures of a message. Returns the message at once if it has none. `guests` is the
+    /// number of this player's guests.
+    pub(crate) fn verify(
+        &mut self,
+        now: Instant,
+        id: LinkId,
+        message: Message,
+        checks: Checks,
+        guests: usize,
+        out: &mut Outbox,
+    ) -> Result<Option<Message>, RefusalReason> {
+        let (checks, cost) = checks.finish();
         // A host with several guests forwards signed entries, and the receivers charge those to the host. Charging
         // double here keeps one guest from pushing the host over the other guests' rate limits.
-        let cost = if context.guests > 1 { 2 * cost } else { cost };
+        let cost = if guests > 1 { 2 * cost } else { cost };
         // A peer is not charged during its handshake, in which only one message is verified.
-        if let Some(player) = player {
+        if let Some(player) = self.get(id).map(Peer::player) {
             let is_within_rate = self.limits_of(now, player).charge_signatures(now, cost);
             if !is_within_rate {
                 return Err(RefusalReason::Flood);

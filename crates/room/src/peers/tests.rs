@@ -24,15 +24,11 @@ fn read(
     channel: Channel,
     message: &Message,
 ) -> Result<Option<Message>, RefusalReason> {
-    let context = Context {
-        now: owners.now,
-        room: ROOM,
-        state: &owners.state,
-        add_checks: &|_, _| Ok(()),
-        guests: 0,
-    };
+    let Owners { peers, now, state, .. } = owners;
     let bytes = peer::encode(message).expect("it is small");
-    owners.peers.read(LINK, channel, &bytes, &context, &mut Outbox::default())
+    let Some(message) = peers.read(*now, LINK, channel, &bytes)? else { return Ok(None) };
+    let checks = peers.checks(LINK, &message, ROOM, state)?;
+    peers.verify(*now, LINK, message, checks, 0, &mut Outbox::default())
 }
 
 #[test]

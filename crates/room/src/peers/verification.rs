@@ -10,47 +10,29 @@ use seesaw_protocol::membership::{Member, Removal};
 use seesaw_protocol::peer::{Hello, Message};
 use seesaw_protocol::profile::StampedProfile;
 use seesaw_protocol::term::Claim;
-use seesaw_protocol::time::Instant;
 
 use super::handshake_state::Handshake;
 use crate::output::RefusalReason;
 use crate::state::RoomState;
 
-/// What a message is checked against.
-pub(crate) struct Context<'a> {
-    pub(crate) now: Instant,
-    pub(crate) room: RoomId,
-    pub(crate) state: &'a RoomState,
-    pub(crate) add_checks: &'a AddChecks<'a>,
-    /// How many guests this player has.
-    pub(crate) guests: usize,
-}
-
-/// Adds the signatures of the application's own entries in a delta.
-type AddChecks<'a> = dyn Fn(&[u8], &mut Checks<'_>) -> Result<(), RefusalReason> + 'a;
-
-/// The signatures that a message carries, and the cost of checking the message, counted in signatures. Signed messages
-/// come on the control channel only.
+/// The signatures of the room that a message carries. Signed messages come on the control channel only.
 pub(super) fn checks(
-    context: &Context,
+    room: RoomId,
+    state: &RoomState,
     handshake: Option<&Handshake>,
     message: &Message,
-) -> Result<(Vec<Check>, usize), RefusalReason> {
-    let mut checks =
-        Checks { room: context.room, state: context.state, signatures: Vec::new(), extra_cost: 0 };
+) -> Result<Checks, RefusalReason> {
+    let mut checks = Checks { room, signatures: Vec::new(), extra_cost: 0 };
     match message {
         Message::Proof { signature, .. } => {
             let awaited = handshake.and_then(Handshake::awaited_proof);
             let (hello, statement) = awaited.ok_or(RefusalReason::OutOfPlace)?;
             checks.signatures.push(Check { key: hello.key, statement, signature: *signature });
-            checks.add_hello(hello)?;
+            checks.add_hello(state, hello)?;
         }
-        Message::Claim(claim) => checks.add_claim(Some(*claim))?,
-        Message::Digest(claim, _) => checks.add_claim(*claim)?,
-        Message::Delta(delta, data) => {
-            checks.add_delta(delta)?;
-            (context.add_checks)(data, &mut checks)?;
-        }
+        Message::Claim(claim) => checks.add_claim(state, Some(*claim))?,
+        Message::Digest(claim) => checks.add_claim(state, *claim)?,
+        Message::Delta(delta, _) => checks.add_delta(state, delta)?,
         // The signatures of a hello are checked with the proof that follows it.
         Message::Hello(_)
         | Message::Refused(_)
@@ -63,20 +45,18 @@ pub(super) fn checks(
         | Message::Data(_)
         | Message::Unknown => {}
     }
-    let cost = checks.signatures.len().saturating_add(checks.extra_cost);
-    Ok((checks.signatures, cost))
+    Ok(checks)
 }
 
 /// Collects the signatures to verify, skipping entries that the state already holds.
 #[derive(Debug)]
-pub struct Checks<'a> {
+pub struct Checks {
     room: RoomId,
-    state: &'a RoomState,
     signatures: Vec<Check>,
     extra_cost: usize,
 }
 
-impl Checks<'_> {
+impl Checks {
     /// Adds a player's signature of a statement.
     ///
     /// # Errors
@@ -103,38 +83,44 @@ impl Checks<'_> {
         self.extra_cost = self.extra_cost.saturating_add(signatures);
     }
 
-    /// Adds the signatures of a hello. An unsigned profile is allowed, because a hello does not wait for that
-    /// signature. The host does not merge such a profile.
-    fn add_hello(&mut self, hello: &Hello) -> Result<(), RefusalReason> {
-        let player = hello.replica().player;
-        self.add_request(player, hello.request)?;
-        if hello.profile.signed_by.is_some() {
-            self.add_profile(player, &hello.profile)?;
-        }
-        self.add_claim(hello.claim)
+    /// The signatures, and the cost of checking the message, counted in signatures.
+    pub(super) fn finish(self) -> (Vec<Check>, usize) {
+        let cost = self.signatures.len().saturating_add(self.extra_cost);
+        (self.signatures, cost)
     }
 
-    fn add_delta(&mut self, delta: &RoomDelta) -> Result<(), RefusalReason> {
-        self.add_claim(delta.claim)?;
+    /// Adds the signatures of a hello. An unsigned profile is allowed, because a hello does not wait for that
+    /// signature. The host does not merge such a profile.
+    fn add_hello(&mut self, state: &RoomState, hello: &Hello) -> Result<(), RefusalReason> {
+        let player = hello.replica().player;
+        self.add_request(state, player, hello.request)?;
+        if hello.profile.signed_by.is_some() {
+            self.add_profile(state, player, &hello.profile)?;
+        }
+        self.add_claim(state, hello.claim)
+    }
+
+    fn add_delta(&mut self, state: &RoomState, delta: &RoomDelta) -> Result<(), RefusalReason> {
+        self.add_claim(state, delta.claim)?;
         for member in &delta.members {
-            self.add_request(member.player, member.request)?;
+            self.add_request(state, member.player, member.request)?;
         }
         for removal in &delta.removals {
             let Removal { player, term, signed_by } = *removal;
-            if self.state.removal(player) != Some(removal) {
+            if state.removal(player) != Some(removal) {
                 self.add(term.host.player, Removal::statement(player, term), Some(signed_by))?;
             }
         }
         for (player, profile) in &delta.profiles {
-            self.add_profile(*player, profile)?;
+            self.add_profile(state, *player, profile)?;
         }
         Ok(())
     }
 
     /// Adds the holder's signature of a claim, unless the state already has the claim with that signature.
-    fn add_claim(&mut self, claim: Option<Claim>) -> Result<(), RefusalReason> {
+    fn add_claim(&mut self, state: &RoomState, claim: Option<Claim>) -> Result<(), RefusalReason> {
         let Some(Claim { term, signed_by }) = claim else { return Ok(()) };
-        let is_verified = signed_by.is_some() && claim == self.state.claim();
+        let is_verified = signed_by.is_some() && claim == state.claim();
         if is_verified {
             return Ok(());
         }
@@ -144,11 +130,12 @@ impl Checks<'_> {
     /// Adds the signature of a player's request to join, unless the state already has that signature.
     fn add_request(
         &mut self,
+        state: &RoomState,
         player: PlayerId,
         request: Option<SignedBy>,
     ) -> Result<(), RefusalReason> {
         let is_verified = request.is_some()
-            && self.state.member(player).is_some_and(|member| member.request == request);
+            && state.member(player).is_some_and(|member| member.request == request);
         if is_verified {
             return Ok(());
         }
@@ -158,10 +145,11 @@ impl Checks<'_> {
     /// Adds a player's signature of its profile, unless the state already has exactly that profile.
     fn add_profile(
         &mut self,
+        state: &RoomState,
         player: PlayerId,
         profile: &StampedProfile,
     ) -> Result<(), RefusalReason> {
-        if self.state.stamped_profile(player).as_ref() == Some(profile) {
+        if state.stamped_profile(player).as_ref() == Some(profile) {
             return Ok(());
         }
         self.add(player, profile.statement(player), profile.signed_by)

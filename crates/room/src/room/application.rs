@@ -6,12 +6,12 @@ use core::time::Duration;
 use seesaw_proof::key::{SignedBy, Statement};
 use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::peer::{Bytes, Channel, Message, Present};
+use seesaw_protocol::peer::{Channel, Message, Present};
 use seesaw_protocol::term::Term;
 use seesaw_protocol::time::Instant;
 
 use super::Room;
-use crate::conditions::Conditions;
+use crate::conditions::{Conditions, LobbyId};
 use crate::input::LinkId;
 use crate::output::RefusalReason;
 use crate::peers::Checks;
@@ -67,18 +67,26 @@ pub trait Application {
         None
     }
 
-    /// Adds the signatures of the application's own entries in a peer's delta, which are encoded in `data`.
+    /// Decodes the application's own entries in a peer's delta, and adds their signatures to `checks`. The application
+    /// may keep the entries for [`receive`](Self::receive), which gets no other delta of this link first. It is not
+    /// called if the delta is refused.
     ///
     /// # Errors
     ///
     /// The reason for which the room is to refuse the delta.
-    fn add_checks(&self, _data: &[u8], _checks: &mut Checks<'_>) -> Result<(), RefusalReason> {
+    fn read_entries(
+        &mut self,
+        _link: LinkId,
+        _data: &[u8],
+        _checks: &mut Checks,
+    ) -> Result<(), RefusalReason> {
         Ok(())
     }
 
-    /// As the host: tells a guest who is connected. An application can add what it knows about each player.
+    /// As the host: tells a guest who is connected. An application that says more about them sends a message of its
+    /// own instead, and passes the players in it to the guest's [`Room::receive_presence`].
     fn send_presence(&self, room: &mut Room, link: LinkId, players: Vec<Present>) {
-        room.outbox().send(link, Message::Presence(players, Bytes::new()));
+        room.outbox().send(link, Message::Presence(players));
     }
 
     /// The highest incarnation of a player that the state shows. The room refuses a hello that is far above it.
@@ -97,10 +105,6 @@ pub trait Application {
         false
     }
 }
-
-/// Tells one gathering of a room's players from the next; see [`Application::lobby`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LobbyId(pub u16);
 
 /// Something that has happened in the room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,8 +1,10 @@
 //! Routes each message of a peer to the owner that handles it, or to the application. Whoever refuses a message returns
 //! the reason, and the functions here pass it up to the place where the message was read.
 
+use alloc::vec::Vec;
+
 use seesaw_protocol::delta::RoomDelta;
-use seesaw_protocol::peer::{Channel, Hello, Message};
+use seesaw_protocol::peer::{Channel, Hello, Message, Present};
 use seesaw_protocol::term::Claim;
 use seesaw_protocol::time::RoomTime;
 
@@ -13,9 +15,9 @@ use crate::clock::ClockJump;
 use crate::connections::CloseCause;
 use crate::election::{Input, Via};
 use crate::input::LinkId;
+use crate::limits;
 use crate::membership::{Decision, OwnRemoval, Turnover};
 use crate::output::RefusalReason;
-use crate::peers;
 use crate::role::Role;
 use crate::status::Ending;
 
@@ -93,19 +95,35 @@ impl Room {
 
     /// Decodes and checks a peer's bytes, and routes what they contain.
     fn read(&mut self, app: &mut dyn Application, link: LinkId, channel: Channel, bytes: &[u8]) {
-        let context = peers::Context {
-            now: self.now,
-            room: self.identity.room,
-            state: app.state(),
-            add_checks: &|data, checks| app.add_checks(data, checks),
-            guests: self.membership.presence().guests(self.role()),
-        };
-        match self.peers.read(link, channel, bytes, &context, &mut self.outbox) {
-            Ok(Some(ref mut message)) => self.dispatch(app, link, channel, message),
+        match self.peers.read(self.now, link, channel, bytes) {
+            // Most messages are data, which has no signatures.
+            Ok(Some(ref mut data @ Message::Data(_))) => self.dispatch(app, link, channel, data),
+            Ok(Some(message)) => match self.verify(app, link, message) {
+                Ok(Some(ref mut message)) => self.dispatch(app, link, channel, message),
+                // `handle_verified` goes on with the message.
+                Ok(None) => {}
+                Err(reason) => self.refuse(app, link, reason),
+            },
             // The message has to wait, or was dropped.
             Ok(None) => {}
             Err(reason) => self.refuse(app, link, reason),
         }
+    }
+
+    /// Asks the shell to verify the room's and the application's signatures in a message. Returns the message at once
+    /// if it has none.
+    fn verify(
+        &mut self,
+        app: &mut dyn Application,
+        link: LinkId,
+        message: Message,
+    ) -> Result<Option<Message>, RefusalReason> {
+        let mut checks = self.peers.checks(link, &message, self.identity.room, app.state())?;
+        if let Message::Delta(_, data) = &message {
+            app.read_entries(link, data, &mut checks)?;
+        }
+        let guests = self.membership.presence().guests(self.role());
+        self.peers.verify(self.now, link, message, checks, guests, &mut self.outbox)
     }
 
     /// Handles a message whose signatures are valid. Ignores it if the sender's role does not allow such a message.
@@ -175,22 +193,28 @@ impl Room {
             Message::Claim(claim) => self.receive_claim(app, link, Some(claim), Via::Claim),
             Message::Suspect(term) => self.elect(app, Input::Suspect(link, term)),
             Message::HandOver => self.elect(app, Input::AskedToHost),
-            Message::Digest(claim, _) => {
+            Message::Digest(claim) => {
                 self.receive_claim(app, link, claim, Via::Digest);
                 app.receive(self, link, channel, message)?;
             }
-            Message::Presence(ref players, _) => {
-                let Turnover { came, left } = self
-                    .with_membership(app, |membership, context, out| {
-                        membership.receive_report(players, context, out)
-                    });
-                app.handle_change(self, Change::Presence { came: &came, left: &left });
+            Message::Presence(ref mut players) => {
+                self.receive_presence(app, players);
                 app.receive(self, link, channel, message)?;
             }
             Message::Delta(..) | Message::Data(_) => app.receive(self, link, channel, message)?,
             Message::Unknown => {}
         }
         Ok(())
+    }
+
+    /// As a guest: takes over the host's list of the connected players, which is cut to the length that an honest
+    /// host's can have.
+    pub fn receive_presence(&mut self, app: &mut dyn Application, players: &mut Vec<Present>) {
+        players.truncate(limits::LINKS);
+        let Turnover { came, left } = self.with_membership(app, |membership, context, out| {
+            membership.receive_report(players, context, out)
+        });
+        app.handle_change(self, Change::Presence { came: &came, left: &left });
     }
 
     fn receive_goodbye(&mut self, app: &mut dyn Application, link: LinkId) {

@@ -1,4 +1,4 @@
-//! What two pages with a shared state send each other as [data](Message::Data), in postcard's
+//! What two pages with a shared state send each other as [data](seesaw_protocol::peer::Message::Data), in postcard's
 //! format.
 
 // A state with `#[derive(Shared)]` has other bytes in these frames, so its application id is that of its name
@@ -73,8 +73,7 @@ impl<'a> Frame<'a> {
     }
 
     pub(super) fn send(&self, link: LinkId, out: &mut Outbox) {
-        let data = out.encode_data(self);
-        out.send_on(link, self.channel(), Message::Data(data));
+        out.send_data(link, self.channel(), self);
     }
 }
 

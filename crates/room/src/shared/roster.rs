@@ -166,5 +166,5 @@ impl Roster {
 /// Tells a host or a guest which term this player follows. The peer answers if it knows a higher term, and a
 /// host also says who is connected.
 pub(super) fn send_term(state: &RoomState, room: &mut Room, link: LinkId) {
-    room.outbox().send(link, Message::Digest(state.claim(), Bytes::new()));
+    room.outbox().send(link, Message::Digest(state.claim()));
 }

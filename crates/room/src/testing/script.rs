@@ -53,7 +53,7 @@ pub trait Subject: Driven {
 
     /// A host's report that these players are connected.
     fn presence(players: Vec<Present>) -> Self::Message {
-        Message::Presence(players, Bytes::new()).into()
+        Message::Presence(players).into()
     }
 
     /// The first delta that a guest gets, with these entries of the room.

@@ -12,7 +12,7 @@ use crate::{SocketId, count, limits};
 
 #[test]
 fn a_peer_that_names_a_lower_term_is_told_the_present_one() {
-    let digest = |claim| Message::Digest(Some(claim), Default::default());
+    let digest = |claim| Message::Digest(Some(claim));
     for message in [Message::Claim, digest] {
         for (number, answers) in [(0, 1), (1, 0)] {
             let mut script = Script::host(2);

@@ -4,24 +4,28 @@
 //! The session is one of several clients on a network in memory, which carries out its commands: the
 //! others answer, and their links must stay bounded too.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bolero::check;
-use game::delta::Delta;
+use game::commitment::SealHash;
+use game::delta::{Checksum, Delta, Digest, LiveCount, PlacedReplica, Section};
 use game::gesture::{Gesture, REACTIONS, Reaction};
 use game::message::{self, Message, Report, Vote};
 use game::settings::{Settings, Twist};
-use game::stage::RoundId;
+use game::stage::{RoundId, Stage, StageRecord, StageTag};
 use game::{Action, Admission, Control, Direction, GameEvent, GameState, limits};
 use practice::clients::{self, Clients, GAME};
+use practice::random::Rng;
 use seesaw_proof::hash::Purpose;
 use seesaw_proof::key::{Signature, Statement};
 use seesaw_protocol::id::{Address, PlayerId, Replica};
 use seesaw_protocol::limits::PROTOCOL_VERSION;
 use seesaw_protocol::peer::Message as RoomMessage;
-use seesaw_protocol::peer::{self, Channel, Hello, Present};
+use seesaw_protocol::peer::{self, Channel, Hello, Present, Refusal};
 use seesaw_protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
-use seesaw_protocol::time::Instant;
+use seesaw_protocol::term::{Claim, Term};
+use seesaw_protocol::time::{Instant, RoomTime};
 use seesaw_room::engine::Queued;
 use seesaw_room::{Config, Input, LinkId, Opening, SocketId};
 
@@ -91,12 +95,10 @@ fn message(choices: &mut Choices) -> Vec<u8> {
     let message = match choices.below(8) {
         0 => return choices.bytes().to_vec(),
         1 | 2 => {
-            let replica = Replica { player: player(choices.below(4)), incarnation: 0 };
             let profile = seesaw_room::profile("Ben", 1).expect("a name");
             let profile =
                 seesaw_protocol::profile::StampedProfile { stamp: 0, profile, signed_by: None };
-            let term = seesaw_protocol::term::Term { number: 1, host: replica };
-            let claim = (choices.below(2) == 0).then(|| practice::entries::claim(term));
+            let claim = claim(choices);
             let sender = choices.below(4);
             Message::Room(RoomMessage::Hello(Hello {
                 version: PROTOCOL_VERSION,
@@ -112,29 +114,94 @@ fn message(choices: &mut Choices) -> Vec<u8> {
             }))
         }
         3 => Message::Push { delta: delta(choices), last: choices.below(2) == 0 },
-        4 => {
-            let present = |index| Present { player: player(index), round_trip_ms: None };
-            Message::Presence(Report {
-                players: (0..choices.below(5)).map(present).collect(),
-                ..Report::default()
-            })
-        }
-        5 => match choices.below(4) {
-            0 => {
-                let pause = RoundId { match_no: 1, round_no: choices.below(3) };
-                let vote = if choices.below(2) == 0 { Vote::Ready } else { Vote::Hold };
-                Message::Vote { pause, vote }
-            }
-            1 => Message::Room(RoomMessage::HandOver),
-            2 => Message::Gesture(Gesture::React(reaction(choices))),
-            _ => {
-                let warm_up = Gesture::WarmUp { positive: u32::MAX, negative: 0 };
-                Message::Gestures(vec![(player(choices.below(4)), warm_up)])
-            }
-        },
+        4 => game_message(choices),
+        5 => Message::Room(room_message(choices)),
         _ => Message::Delta(delta(choices)),
     };
     message::encode(&message).expect("small")
+}
+
+/// A message of the game that is no delta.
+fn game_message(choices: &mut Choices) -> Message {
+    let round = RoundId { match_no: 1, round_no: choices.below(3) };
+    let sections =
+        [Section::Stage, Section::Members, Section::Commitments(round), Section::Counts(round)];
+    let hash = SealHash::of_scores(&[choices.byte()]);
+    let stage = stage_tag(choices);
+    let count = live_count(choices);
+    let proved = [(count, Default::default())].into_iter().collect();
+    match choices.below(15) {
+        0 => Message::Checksum(Checksum { counts: choices.byte().into(), rest: 0 }),
+        1 => Message::Digest(Digest { sections: sections.map(|section| (section, 0)).into() }),
+        2 => Message::Pull { sections: sections.into(), everything: choices.below(2) == 0 },
+        3 => Message::Counts { stage, counts: proved },
+        4 => Message::Broadcast { stage, proved, unproved: vec![count] },
+        5 => Message::Presence(Report { players: present(choices), ..Report::default() }),
+        6 => Message::Vote { pause: round, vote: Vote::Ready },
+        7 => Message::Vote { pause: round, vote: Vote::Hold },
+        8 => Message::Gesture(Gesture::React(reaction(choices))),
+        9 => {
+            let warm_up = Gesture::WarmUp { positive: u32::MAX, negative: 0 };
+            Message::Gestures(vec![(player(choices.below(4)), warm_up)])
+        }
+        10 => Message::CountClosed { round, hash: Some(hash) },
+        11 => Message::Reveal { round, hash: Some(hash) },
+        12 => Message::FinalScores(hash),
+        13 => Message::CompleteCounts(vec![(round, player(choices.below(4)))]),
+        _ => Message::GoingAway,
+    }
+}
+
+/// A message of the room that is neither a hello nor a delta.
+fn room_message(choices: &mut Choices) -> RoomMessage {
+    let nonce = choices.byte().into();
+    match choices.below(10) {
+        0 => RoomMessage::Proof {
+            signature: Signature::from([0; 64]),
+            invitation: Default::default(),
+        },
+        1 => RoomMessage::Refused(Refusal::Removed),
+        2 => RoomMessage::Bye,
+        3 => RoomMessage::Ping { nonce, round_trip_ms: Some(u16::MAX) },
+        4 => RoomMessage::Pong { nonce, now: RoomTime::from_micros(u64::MAX >> choices.below(64)) },
+        5 => RoomMessage::Digest(claim(choices)),
+        6 => RoomMessage::Claim(practice::entries::claim(term(choices))),
+        7 => RoomMessage::Presence(present(choices)),
+        8 => RoomMessage::Suspect(term(choices)),
+        _ => RoomMessage::HandOver,
+    }
+}
+
+fn term(choices: &mut Choices) -> Term {
+    let host = Replica { player: player(choices.below(4)), incarnation: 0 };
+    Term { number: 1 + u32::from(choices.below(2)), host }
+}
+
+fn claim(choices: &mut Choices) -> Option<Claim> {
+    (choices.below(2) == 0).then(|| practice::entries::claim(term(choices)))
+}
+
+fn present(choices: &mut Choices) -> Vec<Present> {
+    let present = |index| Present { player: player(index), round_trip_ms: None };
+    (0..choices.below(5)).map(present).collect()
+}
+
+/// The tag of a stage that a host calls early in its term.
+fn stage_tag(choices: &mut Choices) -> StageTag {
+    let round = RoundId { match_no: 1, round_no: 1 };
+    StageRecord::new(
+        round,
+        term(choices),
+        choices.below(4).into(),
+        Settings::default(),
+        Stage::Result,
+    )
+    .tag()
+}
+
+fn live_count(choices: &mut Choices) -> LiveCount {
+    let replica = PlacedReplica::at(choices.below(4), choices.below(2).into());
+    LiveCount { replica, positive: choices.byte().into(), negative: u32::MAX >> choices.below(32) }
 }
 
 /// A delta decoded from the bytes themselves, in which counts belong to known players.
@@ -288,6 +355,27 @@ fn assert_no_count_fell(before: &GameState, after: &GameState) {
             let fell = now.positive < tally.positive || now.negative < tally.negative;
             assert!(!fell || after.is_removed(player), "a count fell");
         }
+    }
+}
+
+#[test]
+fn the_forged_messages_are_of_every_kind() {
+    let mut rng = Rng::new(0);
+    let mut forged = BTreeSet::new();
+    for _ in 0..10_000 {
+        let bytes = [rng.bits(), rng.bits(), rng.bits()].map(u64::to_le_bytes).concat();
+        // A first choice of zero makes arbitrary bytes, which don't count.
+        if Choices(&bytes).below(8) != 0 {
+            forged.insert(message(&mut Choices(&bytes))[0]);
+        }
+    }
+
+    let unknown = [Ok(Message::Unknown), Ok(Message::Room(RoomMessage::Unknown))];
+    for kind in 0..=u8::MAX {
+        assert!(
+            forged.contains(&kind) || unknown.contains(&message::decode(&[kind])),
+            "kind {kind}"
+        );
     }
 }
 

@@ -87,10 +87,17 @@ fn bring(clients: &mut Clients, client: usize, delta: Delta) {
     let rounds = delta.rounds.iter().map(|round| Section::Counts(round.round));
     let fixed = [Section::Stage, Section::Members, Section::Profiles];
     let sections = fixed.into_iter().chain(rounds).map(|section| (section, 0xbad)).collect();
-    let digest = Digest { claim: Some(entries::claim(term(clients))), sections };
-    clients.forge(client, 0, Channel::Control, &Message::Digest(digest));
+    send_digest(clients, client, term(clients), sections);
     let delta = entries::committed(delta);
     try_forge(clients, client, Channel::Control, &Message::Push { delta, last: true });
+}
+
+/// A client tells the host its term and the hashes of its state.
+fn send_digest(clients: &mut Clients, client: usize, term: Term, sections: Vec<(Section, u64)>) {
+    let term = Message::Room(RoomMessage::Digest(Some(entries::claim(term))));
+    for message in [term, Message::Digest(Digest { sections })] {
+        try_forge(clients, client, Channel::Control, &message);
+    }
 }
 
 /// A client sends the host a message, unless the host has closed its link.

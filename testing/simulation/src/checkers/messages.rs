@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use game::Session;
 use game::gesture::Gesture;
 use game::limits::{self, Rate};
 use game::message::{self, Message};
@@ -49,8 +50,10 @@ impl MessageChecker {
         }
 
         let message = message::decode(bytes).expect("an honest session's message is valid");
+        let is_host = scene.tabs[tab].session().is_some_and(Session::is_host);
         // A byzantine player that floods a session with digests gets a claim for each.
-        let of_kind = if scene.tabs[to].is_byzantine() { None } else { rate_of_kind(&message) };
+        let of_kind =
+            if scene.tabs[to].is_byzantine() { None } else { rate_of_kind(&message, is_host) };
         let answer = is_answer(&message).then_some(("bytes of answers", limits::ANSWER_BYTES));
         let charges = [
             (Some(link), Some(("messages", limits::MESSAGES)), 1),
@@ -88,17 +91,48 @@ impl Used {
 }
 
 /// The bound on messages of this kind, if it has one of its own.
-const fn rate_of_kind(message: &Message) -> Option<(&'static str, Rate)> {
+const fn rate_of_kind(message: &Message, is_from_host: bool) -> Option<(&'static str, Rate)> {
     Some(match message {
-        Message::Room(RoomMessage::Ping { .. }) => ("pings", limits::PINGS),
+        Message::Room(message) => return rate_of_room_kind(message),
         Message::Checksum(_) | Message::Digest(_) => ("digests", limits::DIGESTS),
         Message::Pull { .. } => ("pulls", limits::PULLS),
-        Message::Room(RoomMessage::Suspect(_)) => ("suspicions", limits::SUSPICIONS),
-        Message::Room(RoomMessage::Claim(_) | RoomMessage::HandOver) => ("claims", limits::CLAIMS),
         Message::Vote { .. } => ("votes", limits::VOTES),
         Message::Gesture(Gesture::React(_)) => ("reactions", limits::REACTIONS),
         Message::Gesture(_) | Message::Gestures(_) => ("gestures", limits::GESTURES),
-        _ => return None,
+        Message::CountClosed { .. }
+        | Message::Reveal { .. }
+        | Message::FinalScores(_)
+        | Message::CompleteCounts(_)
+        | Message::GoingAway => {
+            if is_from_host {
+                return None;
+            }
+            ("notices", limits::NOTICES)
+        }
+        Message::Delta(_)
+        | Message::Push { .. }
+        | Message::Counts { .. }
+        | Message::Broadcast { .. }
+        | Message::Presence(_)
+        | Message::Unknown => return None,
+    })
+}
+
+const fn rate_of_room_kind(message: &RoomMessage) -> Option<(&'static str, Rate)> {
+    Some(match message {
+        RoomMessage::Ping { .. } => ("pings", limits::PINGS),
+        RoomMessage::Digest(_) => ("terms", limits::DIGESTS),
+        RoomMessage::Suspect(_) => ("suspicions", limits::SUSPICIONS),
+        RoomMessage::Claim(_) | RoomMessage::HandOver => ("claims", limits::CLAIMS),
+        RoomMessage::Hello(_)
+        | RoomMessage::Proof { .. }
+        | RoomMessage::Refused(_)
+        | RoomMessage::Bye
+        | RoomMessage::Pong { .. }
+        | RoomMessage::Delta(..)
+        | RoomMessage::Presence(_)
+        | RoomMessage::Data(_)
+        | RoomMessage::Unknown => return None,
     })
 }
 
@@ -106,7 +140,7 @@ const fn rate_of_kind(message: &Message) -> Option<(&'static str, Rate)> {
 const fn is_answer(message: &Message) -> bool {
     matches!(
         message,
-        Message::Room(RoomMessage::Pong { .. } | RoomMessage::Claim(_))
+        Message::Room(RoomMessage::Pong { .. } | RoomMessage::Claim(_) | RoomMessage::Digest(_))
             | Message::Push { .. }
             | Message::Digest(_)
             | Message::Pull { .. }

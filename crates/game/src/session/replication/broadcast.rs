@@ -140,8 +140,7 @@ impl Replication {
             broadcast.last_group = index;
             let message = broadcast.groups[index].take_message(now, self.replicated.state());
             let Some(message) = message else { continue };
-            let message = message.wrap(&mut |message| out.encode_data(message));
-            let Some(bytes) = out.encode(&message) else { continue };
+            let Some(bytes) = out.encode_data(&message) else { continue };
 
             for (&link, peer) in self.remotes.iter() {
                 let is_in_group = link.0 as usize % broadcast.groups.len() == index;

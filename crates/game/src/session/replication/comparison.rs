@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer;
 use seesaw_protocol::time::Instant;
 
 use super::anti_entropy::Intervals;
@@ -102,10 +103,16 @@ impl Replication {
 
     /// Sends this replica's digest, and restarts the interval until the next comparison.
     pub(crate) fn send_digest(&mut self, now: Instant, link: LinkId, out: &mut Outbox) {
-        Message::Digest(self.replicated.digest().clone()).send(link, out);
+        self.send_term_and_digest(link, out);
         if let Some(remote) = self.remotes.get_mut(&link) {
             remote.anti_entropy.record_summary_sent(now);
         }
+    }
+
+    /// The term goes first, because it may change who is the host of whom, and so what the peer may pull.
+    fn send_term_and_digest(&mut self, link: LinkId, out: &mut Outbox) {
+        out.send(link, peer::Message::Digest(self.state().claim()));
+        Message::Digest(self.replicated.digest().clone()).send(link, out);
     }
 
     /// Compares a peer's checksum with ours.
@@ -129,7 +136,7 @@ impl Replication {
                 // These changes explain the difference. They are sent before this side's next comparison.
                 return None;
             }
-            Message::Digest(self.replicated.digest().clone()).send(link, out);
+            self.send_term_and_digest(link, out);
             if let Some(remote) = self.remotes.get_mut(&link) {
                 remote.anti_entropy.record_mismatch();
             }

@@ -9,7 +9,7 @@ use seesaw_protocol::id::{PlayerId, Replica};
 use super::Replication;
 use crate::changes::{Changes, EntryKey};
 use crate::delta::{Count, Delta, LiveCount, PlacedReplica, RoundDelta};
-use crate::message::{Message, ProvedCounts};
+use crate::message::{self, Message, ProvedCounts};
 use crate::rules::Tally;
 use crate::stage::{RoundId, StageRecord, StageTag};
 use crate::state::GameState;
@@ -77,7 +77,7 @@ pub(super) fn send(link: LinkId, state: &GameState, keys: &[EntryKey], out: &mut
 
     let running_round = running.map(|record| record.round);
     let counts = keys.iter().copied().filter(|&(round, _)| Some(round) != running_round).collect();
-    state.delta(&Changes { counts, ..Changes::default() }).send(link, out);
+    message::send_delta(state.delta(&Changes { counts, ..Changes::default() }), link, out);
 }
 
 /// The stage, if a round runs in it.

@@ -30,7 +30,7 @@ impl Replication {
 
 /// Takes all outputs, and returns the game's messages among them.
 fn take_messages(out: &mut Outbox) -> Vec<(LinkId, Message)> {
-    let unwrap = |(link, mut message)| (link, Message::unwrap(&mut message).expect("it is valid"));
+    let unwrap = |(link, message)| (link, Message::unwrap(message).expect("it is valid"));
     out.take_messages().into_iter().map(unwrap).collect()
 }
 
@@ -120,7 +120,7 @@ fn a_guest_compares_its_state_with_a_new_host_at_once() {
     let mut owners = Owners::new(1, 2);
     let out = &mut Outbox::default();
     owners.replication.follow_host(owners.room.now, owners.room.link(0), out);
-    assert!(matches!(take_messages(out)[..], [(_, Message::Digest(_))]));
+    assert!(matches!(take_messages(out)[..], [_, (_, Message::Digest(_))]));
 }
 
 #[test]

@@ -179,9 +179,9 @@ impl Rounds {
                 Message::Gesture(gesture).send(host_link, out);
             }
         } else if context.role.is_host() {
-            let message = Message::Gestures(gestures).wrap(&mut |message| out.encode_data(message));
+            let message = Message::Gestures(gestures);
             for link in context.peers.links() {
-                out.send_live(link, &message);
+                out.send_data(link, message.channel(), &message);
             }
         }
     }

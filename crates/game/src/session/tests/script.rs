@@ -41,11 +41,11 @@ impl Subject for Session {
     }
 
     fn wrap(message: Message) -> (Channel, peer::Message) {
-        (message.channel(), message.wrap(&mut |message| peer::plain_bytes(message).into()))
+        (message.channel(), message.wrap())
     }
 
-    fn unwrap(mut message: peer::Message) -> Message {
-        Message::unwrap(&mut message).expect("a session sends valid messages")
+    fn unwrap(message: peer::Message) -> Message {
+        Message::unwrap(message).expect("a session sends valid messages")
     }
 
     fn merge(&mut self, delta: &Delta) {

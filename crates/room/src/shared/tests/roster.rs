@@ -12,7 +12,7 @@ fn pull() -> Message {
 }
 
 fn digest() -> Message {
-    Message::Digest(Some(testing::claim(term(1, 0))), Default::default())
+    Message::Digest(Some(testing::claim(term(1, 0))))
 }
 
 fn names(message: &Message, index: u64) -> bool {
@@ -115,7 +115,8 @@ fn messages_while_arriving(players: u32) -> usize {
     let sent = script.sent(script.link(2));
     let last = u64::from(players - 1);
     let name = sent.iter().position(|it| names(it, last)).expect("the last name arrives");
-    let lists_all = |it: &Message| matches!(it, Message::Presence(listed, _) if listed.len() == players as usize);
+    let lists_all =
+        |it: &Message| matches!(it, Message::Presence(listed) if listed.len() == players as usize);
     let report = sent.iter().position(lists_all).expect("a report lists everybody");
     assert!(name < report);
     sent.len()

@@ -105,7 +105,7 @@ fn a_guest_that_remembers_only_others_learns_who_is_connected_now() {
     let host = script.link(0);
     let report = |players: &[u64]| {
         let present = |&it| Present { player: player(it), round_trip_ms: None };
-        Message::Presence(players.iter().map(present).collect(), Default::default())
+        Message::Presence(players.iter().map(present).collect())
     };
 
     for first in (100..700).step_by(100) {

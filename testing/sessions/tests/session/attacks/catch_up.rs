@@ -260,8 +260,8 @@ fn a_guest_that_was_away_uses_up_the_numbers_of_matches() {
         clients.pass(Duration::from_secs(3));
         guest = impostor(&mut clients, 2, incarnation);
         let sections = vec![(Section::Stage, 0xbad)];
-        let digest = Digest { claim: Some(entries::claim(term(&clients))), sections };
-        clients.forge(guest, 0, Channel::Control, &Message::Digest(digest));
+        let term = term(&clients);
+        super::send_digest(&mut clients, guest, term, sections);
         for _ in 1..limits::ANSWER_PARTS {
             let match_no = clients.snapshot(0).match_no + 1;
             let delta = stage(RoundId { match_no, round_no: 0 }, Stage::Lobby);
@@ -322,8 +322,8 @@ fn a_guest_that_was_away_never_ends_its_answer() {
     let guest = returning_guest(&mut clients);
     clients.forget(0);
     let sections = vec![(Section::Members, 1)];
-    let digest = Digest { claim: Some(entries::claim(term(&clients))), sections };
-    clients.forge(guest, 0, Channel::Control, &Message::Digest(digest));
+    let term = term(&clients);
+    super::send_digest(&mut clients, guest, term, sections);
     let part = Message::Push { delta: Delta::default(), last: false };
 
     for _ in 0..1_000 {

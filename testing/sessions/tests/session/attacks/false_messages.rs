@@ -64,11 +64,11 @@ fn false_messages(clients: &Clients, from: usize) -> Vec<Message> {
     }
     for term in false_terms(clients) {
         let claim = claim(term, from);
-        let digest = Digest { claim: Some(claim), sections: Vec::new() };
         messages.extend([
             Message::Room(RoomMessage::Claim(claim)),
             Message::Room(RoomMessage::Suspect(term)),
-            Message::Digest(digest),
+            Message::Room(RoomMessage::Digest(Some(claim))),
+            Message::Digest(Digest { sections: Vec::new() }),
         ]);
     }
     for delta in false_deltas(clients, from) {

@@ -71,9 +71,10 @@ fn a_guest_has_twenty_thousand_pings_answered() {
 
 #[test]
 fn a_guest_has_digests_compared_without_end() {
-    let digest = Digest { claim: None, sections: vec![(Section::Stage, 1)] };
-    // Each is answered with the term, the connected players and perhaps a pull.
-    assert_refused(Channel::Control, &Message::Digest(digest), limits::DIGESTS, 3);
+    let digest = Digest { sections: vec![(Section::Stage, 1)] };
+    assert_refused(Channel::Control, &Message::Digest(digest), limits::DIGESTS, 1);
+    // Each is answered with the term and the connected players.
+    assert_refused(Channel::Control, &Message::Room(RoomMessage::Digest(None)), limits::DIGESTS, 2);
 }
 
 #[test]
@@ -96,6 +97,27 @@ fn a_guest_votes_reacts_and_warms_up_without_end() {
     assert_refused(Channel::Live, &Message::Gesture(warm_up), limits::GESTURES, 0);
     let react = Gesture::React(Reaction::try_from(0).expect("the first of six"));
     assert_refused(Channel::Live, &Message::Gesture(react), limits::REACTIONS, 0);
+}
+
+#[test]
+fn a_guest_sends_notices_without_end() {
+    let closed = Message::CountClosed { round: ROUND, hash: None };
+    let reveal = Message::Reveal { round: ROUND, hash: None };
+    for notice in [closed, reveal, Message::GoingAway] {
+        assert_refused(Channel::Control, &notice, limits::NOTICES, 0);
+    }
+}
+
+#[test]
+fn an_honest_host_repeats_its_notices_more_often_than_a_guest_may() {
+    let mut clients = playing();
+    let reveal = Message::Reveal { round: ROUND, hash: None };
+
+    for _ in 0..=limits::NOTICES.burst {
+        clients.forge(0, 1, Channel::Control, &reveal);
+    }
+
+    assert_eq!(refusals(&clients, 1), []);
 }
 
 /// Beyond the burst, an attacker has as much as an honest peer.
@@ -157,7 +179,7 @@ fn a_guest_is_answered_with_more_bytes_than_the_bound() {
 fn a_guest_has_false_proofs_checked_again_and_again() {
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
-    let digest = Digest { claim: None, sections: vec![(Section::Counts(ROUND), 0)] };
+    let digest = Digest { sections: vec![(Section::Counts(ROUND), 0)] };
     clients.forge(guest, 0, Channel::Control, &Message::Digest(digest));
     let seal = Seal { replica: replica(2), unused: 9, element: Element::from([7; 8]) };
     let round =

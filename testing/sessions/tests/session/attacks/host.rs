@@ -457,7 +457,7 @@ fn the_host_says_that_another_player_hosts() {
             let claim = Claim { term, signed_by };
             for message in [
                 Message::Room(RoomMessage::Claim(claim)),
-                Message::Digest(Digest { claim: Some(claim), sections: vec![] }),
+                Message::Room(RoomMessage::Digest(Some(claim))),
                 Message::Delta(Delta::from(RoomDelta {
                     claim: Some(claim),
                     ..RoomDelta::default()

@@ -53,7 +53,7 @@ fn assert_undisturbed(clients: &mut Clients, guest: usize) {
 /// Player 1 is the successor.
 #[test]
 fn a_guest_claims_the_next_term() {
-    let digest = |claim| Message::Digest(Digest { claim: Some(claim), sections: vec![] });
+    let digest = |claim| Message::Room(RoomMessage::Digest(Some(claim)));
     for (attacker, guest) in [(1, 2), (2, 1)] {
         for message in [|claim| Message::Room(RoomMessage::Claim(claim)), digest] {
             let mut clients = playing();
@@ -347,10 +347,8 @@ fn an_honest_rival_brings_its_new_member_and_goes_on_hosting_for_a_moment() {
     let mut clients = playing();
     clients.vanish(2);
     let claimed = next_term(&clients, replica(2));
-    let digest =
-        Digest { claim: Some(entries::claim(claimed)), sections: vec![(Section::Members, 7)] };
 
-    clients.forge(2, 0, Channel::Control, &Message::Digest(digest));
+    super::send_digest(&mut clients, 2, claimed, vec![(Section::Members, 7)]);
     let delta = Delta::from(RoomDelta {
         members: vec![entries::member(player(7), 3)],
         ..RoomDelta::default()

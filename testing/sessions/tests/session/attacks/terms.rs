@@ -147,8 +147,7 @@ fn a_guest_claims_the_last_term_that_a_number_has() {
     );
     assert_eq!(refusals(&clients, 0), [RefusalReason::HostOnly], "it counts as misconduct");
 
-    let digest = Digest { claim: Some(entries::claim(last)), sections: vec![] };
-    try_forge(&mut clients, guest, Channel::Control, &Message::Digest(digest));
+    super::send_digest(&mut clients, guest, last, Vec::new());
     assert!(clients.snapshot(0).is_host());
     assert!(hosts(&clients, 1).number < 10);
 }
