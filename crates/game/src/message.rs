@@ -91,11 +91,8 @@ pub enum Message {
         /// The hash of the host's final count; `None` if it has not played.
         hash: Option<SealHash>,
     },
-    /// From the host, at a result and on the podium: the scores with [this hash](SealHash::of_scores) are final.
-    FinalScores(SealHash),
-    /// From the host, with its final scores: these counts have no seal, and lack no presses all the same. Their players
-    /// have left with a goodbye, or have since told the host all that they know.
-    CompleteCounts(Vec<(RoundId, PlayerId)>),
+    /// From the host, at a result and on the podium: the scores are final.
+    Verdict(Verdict),
     /// From any player, just before its goodbye: the page is only closed or reloaded, so the player may come back.
     GoingAway,
     /// Entries of the replicated state that changed. Plain data never decodes to this variant or the next, because
@@ -127,6 +124,17 @@ pub enum Vote {
     NotReady,
     /// The pause must not end by itself.
     Hold,
+}
+
+/// A host's word that the scores of a match are final. It only labels them: each page computes the scores itself.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Verdict {
+    /// The [hash](SealHash::of_scores) of the scores.
+    pub scores: SealHash,
+    /// The counts that have no seal, and may lack presses.
+    pub missing: Vec<(RoundId, PlayerId)>,
+    /// The counts that have no seal, and lack no presses all the same. A later host can't find that out again.
+    pub complete: Vec<(RoundId, PlayerId)>,
 }
 
 /// A host's report of who is there.
@@ -169,8 +177,7 @@ impl Message {
             | Self::Vote { .. }
             | Self::CountClosed { .. }
             | Self::Reveal { .. }
-            | Self::FinalScores(_)
-            | Self::CompleteCounts(_)
+            | Self::Verdict(_)
             | Self::GoingAway
             | Self::Unknown => Channel::Control,
         }
@@ -184,8 +191,7 @@ impl Message {
             | Self::Presence(_)
             | Self::Gestures(_)
             | Self::Reveal { .. }
-            | Self::FinalScores(_)
-            | Self::CompleteCounts(_) => sender == Relation::Host,
+            | Self::Verdict(_) => sender == Relation::Host,
             Self::Vote { .. } | Self::Gesture(_) | Self::CountClosed { .. } => {
                 sender == Relation::Guest
             }

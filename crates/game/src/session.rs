@@ -196,8 +196,7 @@ impl Session {
     /// The missing presses and the corrections to show beside a final result or podium. Empty at other times.
     #[must_use]
     pub fn caveats(&self) -> Caveats {
-        let finality = self.game().rounds.finality();
-        self.state().stage().map(|record| finality.caveats(record)).unwrap_or_default()
+        self.game().rounds.finality().caveats(self.state())
     }
 
     /// The rule of the round that is played or shown, if that round is twisted.

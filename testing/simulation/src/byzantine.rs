@@ -20,7 +20,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use game::Writer;
 use game::delta::{Delta, Digest, LiveCount, PlacedReplica, RoundDelta, Section};
 use game::gesture::{Gesture, REACTIONS, Reaction};
-use game::message::{self, Message, Vote};
+use game::message::{self, Message, Verdict, Vote};
 use game::stage::{RoundId, Stage, StageRecord};
 use seesaw_proof::chain::Element;
 use seesaw_protocol::delta::RoomDelta;
@@ -123,7 +123,9 @@ impl ByzantinePlayers {
                         let reveal = Message::Reveal { round, hash: Some(hash) };
                         ("byzantine: a host's false hash of its seal", reveal)
                     } else {
-                        ("byzantine: a host's false hash of the scores", Message::FinalScores(hash))
+                        let missing = vec![(round, session.replica().player)];
+                        let verdict = Verdict { scores: hash, missing, complete: Vec::new() };
+                        ("byzantine: a host's false hash of the scores", Message::Verdict(verdict))
                     }
                 }
                 _ => {

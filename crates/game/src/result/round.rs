@@ -94,7 +94,7 @@ impl RoundResult {
     }
 
     /// A hash that changes with any score of the round. It ignores the players without a press, who may become known
-    /// later and change no score by that.
+    /// later and change no score by that. Saved sessions hold it, so it must not change.
     pub(crate) fn scores_hash(&self) -> SealHash {
         let pressed = self.players.iter().filter(|player| player.tally.presses() > 0);
         let players: Vec<_> =

@@ -149,7 +149,7 @@ impl Application for Game {
 
     fn save(&mut self, _: Instant) -> (RoomDelta, Vec<u8>) {
         let state = self.replication.state().to_save();
-        let data = saved::encode(&state, &self.rounds.finality().save());
+        let data = saved::encode(&state, self.rounds.finality().labels());
         (state.room, data)
     }
 
@@ -204,7 +204,7 @@ impl Application for Game {
             players,
         };
         Message::Presence(report).send(link, room.outbox());
-        self.send_final_scores(room, link);
+        self.send_verdict(room, link);
     }
 
     /// The player's highest incarnation that has a count in the running round, or 0 if there is none.

@@ -16,12 +16,12 @@ use seesaw_room::{Command, Ending, LinkId, Outbox, Output, Room};
 use super::attendance::Attendance;
 use super::rate_limits::RateLimits;
 use super::replication::Replication;
-use super::rounds::{self, Declaration, Rounds};
+use super::rounds::{self, Labels, Rounds};
 use crate::action::{Action, Control};
 use crate::delta::Delta;
 use crate::event::GameEvent;
 use crate::limits;
-use crate::message::Entries;
+use crate::message::{Entries, Message};
 use crate::profile::GameProfile;
 use crate::stage::RoundId;
 
@@ -44,13 +44,11 @@ pub(crate) struct Game {
 
 impl Game {
     /// A game that begins with a saved state.
-    pub(super) fn new(me: PlayerId, saved: Option<(Delta, Declaration)>, now: Instant) -> Self {
-        let (state, declaration) = saved.unzip();
-        let mut rounds = Rounds::new(now);
-        rounds.finality_mut().restore(declaration.unwrap_or_default());
+    pub(super) fn new(me: PlayerId, saved: Option<(Delta, Labels)>, now: Instant) -> Self {
+        let (state, labels) = saved.unzip();
         Self {
             replication: Replication::new(me, state.as_ref(), now),
-            rounds,
+            rounds: Rounds::new(now, labels.unwrap_or_default()),
             attendance: Attendance::default(),
             rate_limits: RateLimits::default(),
             unverified: LiteMap::new(),
@@ -216,9 +214,9 @@ impl Game {
     }
 
     /// As the host: tells a guest that the scores are final, if they are.
-    pub(super) fn send_final_scores(&self, room: &mut Room, link: LinkId) {
-        for declaration in self.rounds.finality().declaration() {
-            declaration.send(link, room.outbox());
+    pub(super) fn send_verdict(&self, room: &mut Room, link: LinkId) {
+        if let Some(verdict) = self.rounds.finality().verdict() {
+            Message::Verdict(verdict.clone()).send(link, room.outbox());
         }
     }
 
@@ -244,7 +242,7 @@ impl Game {
             }
             rounds::Event::Declared => {
                 for link in room.view().peers.links() {
-                    self.send_final_scores(room, link);
+                    self.send_verdict(room, link);
                 }
             }
             rounds::Event::VotedInCrowd => self.replication.compare_soon(),

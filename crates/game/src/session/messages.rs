@@ -101,10 +101,7 @@ impl Game {
                     rounds.receive_seal_hash(link, *round, *hash, context);
                 });
             }
-            Message::FinalScores(hash) => self.rounds.finality_mut().record_declaration(*hash, out),
-            Message::CompleteCounts(counts) => {
-                self.rounds.finality_mut().record_complete(core::mem::take(counts), out);
-            }
+            Message::Verdict(verdict) => self.rounds.finality_mut().receive_verdict(verdict, out),
             Message::GoingAway => self.receive_going_away(room, link),
             Message::Room(_) | Message::Unknown => {}
         }

@@ -64,8 +64,7 @@ impl RateLimits {
             Message::Gesture(_) | Message::Gestures(_) => &mut buckets.gestures,
             Message::CountClosed { .. }
             | Message::Reveal { .. }
-            | Message::FinalScores(_)
-            | Message::CompleteCounts(_)
+            | Message::Verdict(_)
             | Message::GoingAway => {
                 let is_from_a_host = view.role.host_link() == Some(link)
                     || view.peers.get(link).is_some_and(Peer::claims_to_host);

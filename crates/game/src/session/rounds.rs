@@ -2,9 +2,7 @@
 //! stages that a host calls. It changes the replicated state only through its events.
 
 mod calls;
-mod corrections;
 mod finality;
-mod gaps;
 mod gestures;
 mod lobby_teams;
 mod log;
@@ -35,8 +33,8 @@ use crate::stage::{RoundId, StageRecord};
 use crate::state::{GameState, Span};
 use crate::twist::{Press, Referee, Rule};
 use crate::writer::Writer;
-pub(super) use finality::Declaration;
 use finality::Finality;
+pub(super) use finality::Labels;
 use gestures::Gestures;
 use log::MatchLog;
 use meeting::Meeting;
@@ -118,7 +116,7 @@ pub(super) enum Event {
     Voted,
     /// As `Voted`, in a game too large for a report after each vote. The report goes with the next checksum.
     VotedInCrowd,
-    /// This host has [declared](Finality::declaration) the scores final.
+    /// This host has given a new [verdict](Finality::verdict).
     Declared,
     /// A player has shown a reaction.
     Reacted(PlayerId, Reaction),
@@ -145,12 +143,13 @@ pub(super) struct Rounds {
 }
 
 impl Rounds {
-    pub(super) fn new(now: Instant) -> Self {
+    /// Rounds that begin with the saved `labels` of their results.
+    pub(super) fn new(now: Instant, labels: Labels) -> Self {
         Self {
             loaded_at: now,
             writers: Writers::default(),
             sealing: Sealing::default(),
-            finality: Finality::default(),
+            finality: Finality::new(labels),
             votes: Votes::new(now),
             gestures: Gestures::new(now),
             meeting: None,

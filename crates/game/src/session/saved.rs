@@ -1,7 +1,8 @@
-//! The game's part of a saved session: its stage and its rounds, encoded as in a [`Delta`], and then the last
-//! [`Declaration`] of final scores.
+//! The game's part of a saved session: its stage and its rounds, encoded as in a [`Delta`], and then the [`Labels`] of
+//! its results.
 
 mod format_15;
+mod format_16;
 
 use alloc::vec::Vec;
 
@@ -9,16 +10,19 @@ pub(super) use format_15::upgrade;
 use seesaw_protocol::peer::plain_bytes;
 use seesaw_room::Saved;
 
-use super::rounds::Declaration;
+use super::rounds::Labels;
 use crate::delta::Delta;
 
-pub(super) fn encode(state: &Delta, declaration: &Declaration) -> Vec<u8> {
-    plain_bytes(&(&state.stage, &state.rounds, declaration))
+pub(super) fn encode(state: &Delta, labels: &Labels) -> Vec<u8> {
+    plain_bytes(&(&state.stage, &state.rounds, labels))
 }
 
-/// The whole state in a saved session, and its declaration. If the game's part can't be read, only the room's entries
-/// remain.
-pub(super) fn decode(saved: &Saved) -> (Delta, Declaration) {
-    let (stage, rounds, declaration) = postcard::from_bytes(&saved.data).unwrap_or_default();
-    (Delta { room: saved.state.clone(), stage, rounds }, declaration)
+/// The whole state in a saved session, and its labels. If the game's part can't be read, only the room's entries remain.
+pub(super) fn decode(saved: &Saved) -> (Delta, Labels) {
+    let decoded = match saved.format {
+        16 => format_16::decode(&saved.data),
+        _ => postcard::from_bytes(&saved.data).ok(),
+    };
+    let (stage, rounds, labels) = decoded.unwrap_or_default();
+    (Delta { room: saved.state.clone(), stage, rounds }, labels)
 }

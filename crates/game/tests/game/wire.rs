@@ -4,7 +4,7 @@
 use game::commitment::{Commitment, Seal, SealHash};
 use game::delta::{Checksum, Count, Delta, Digest, LiveCount, PlacedReplica, RoundDelta, Section};
 use game::gesture::{Gesture, Reaction};
-use game::message::{Message, Report, Vote, decode, encode};
+use game::message::{Message, Report, Verdict, Vote, decode, encode};
 use game::settings::{Settings, Twist};
 use game::stage::{RoundId, Stage, StageRecord, StageTag};
 use game::team::Team;
@@ -95,6 +95,7 @@ fn golden() -> Vec<(Message, String)> {
         away: Some((ROUND, vec![PLAYER])),
         awaits_host: true,
     };
+    let verdict = Verdict { scores: seal_hash(), missing: vec![(ROUND, PLAYER)], complete: vec![] };
     vec![
         (Message::Delta(delta()), format!("00 {whole}")),
         (Message::Checksum(Checksum { counts: 1, rest: 300 }), "00 01ac02".into()),
@@ -118,9 +119,8 @@ fn golden() -> Vec<(Message, String)> {
             format!("09 0102 01{HASH}"),
         ),
         (Message::Reveal { round: ROUND, hash: None }, "0a 0102 00".into()),
-        (Message::FinalScores(seal_hash()), format!("0b {HASH}")),
-        (Message::CompleteCounts(vec![(ROUND, PLAYER)]), format!("0c 01 0102{P}")),
-        (Message::GoingAway, "0d".into()),
+        (Message::Verdict(verdict), format!("0b {HASH} 01 0102{P} 00")),
+        (Message::GoingAway, "0c".into()),
     ]
 }
 
@@ -172,7 +172,7 @@ fn messages_encode_to_their_golden_bytes() {
 #[test]
 fn the_kinds_and_the_fields_that_a_later_version_adds_are_skipped() {
     assert_eq!(decode_data(&hex("64 c0ffee")), Ok(Message::Unknown));
-    assert_eq!(decode_data(&hex("0d c0ffee")), Ok(Message::GoingAway));
+    assert_eq!(decode_data(&hex("0c c0ffee")), Ok(Message::GoingAway));
 }
 
 #[test]

@@ -11,7 +11,7 @@ use bolero::check;
 use game::commitment::SealHash;
 use game::delta::{Checksum, Delta, Digest, LiveCount, PlacedReplica, Section};
 use game::gesture::{Gesture, REACTIONS, Reaction};
-use game::message::{self, Message, Report, Vote};
+use game::message::{self, Message, Report, Verdict, Vote};
 use game::settings::{Settings, Twist};
 use game::stage::{RoundId, Stage, StageRecord, StageTag};
 use game::{Action, Admission, Control, Direction, GameEvent, GameState, limits};
@@ -130,7 +130,7 @@ fn game_message(choices: &mut Choices) -> Message {
     let stage = stage_tag(choices);
     let count = live_count(choices);
     let proved = [(count, Default::default())].into_iter().collect();
-    match choices.below(15) {
+    match choices.below(14) {
         0 => Message::Checksum(Checksum { counts: choices.byte().into(), rest: 0 }),
         1 => Message::Digest(Digest { sections: sections.map(|section| (section, 0)).into() }),
         2 => Message::Pull { sections: sections.into(), everything: choices.below(2) == 0 },
@@ -146,8 +146,10 @@ fn game_message(choices: &mut Choices) -> Message {
         }
         10 => Message::CountClosed { round, hash: Some(hash) },
         11 => Message::Reveal { round, hash: Some(hash) },
-        12 => Message::FinalScores(hash),
-        13 => Message::CompleteCounts(vec![(round, player(choices.below(4)))]),
+        12 => {
+            let [missing, complete] = [(); 2].map(|()| vec![(round, player(choices.below(4)))]);
+            Message::Verdict(Verdict { scores: hash, missing, complete })
+        }
         _ => Message::GoingAway,
     }
 }

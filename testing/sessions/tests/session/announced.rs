@@ -108,6 +108,19 @@ fn a_removal_between_rounds_is_told_as_a_correction_and_holds_on_the_podium() {
 }
 
 #[test]
+fn a_correction_is_still_told_after_a_reload() {
+    let mut clients = counting_down(3, rounds(2));
+    score(&mut clients, &[10, 1, 9]);
+    await_result(&mut clients, ANA, 10);
+    clients.control(ANA, Control::Remove(player(CLEO)));
+
+    clients.input(BEN, Input::Unloading);
+    let ben = clients.reload(BEN, Opening::Join, Duration::ZERO);
+
+    assert_eq!(clients.session(ben).caveats().corrected.len(), 1);
+}
+
+#[test]
 fn a_correction_that_nobody_had_time_to_read_is_told_again_with_the_next_result() {
     for (time_to_read, corrections) in [(Duration::ZERO, 1), (3 * SECOND, 0)] {
         let mut clients = counting_down(3, rounds(2));

@@ -231,9 +231,32 @@ fn a_player_who_is_back_without_a_seal_is_not_missing() {
 }
 
 #[test]
+fn a_page_that_reloads_in_the_next_round_is_told_when_late_presses_change_the_first() {
+    let mut clients = without_the_last(4);
+    clients.control(0, Control::Next);
+    clients.pass(SECOND);
+    clients.input(1, seesaw_room::Input::Unloading);
+    let reloaded = clients.reload(1, Opening::Join, Duration::ZERO);
+    clients.pass(SECOND);
+
+    clients.wake_up(3);
+    crate::await_result(&mut clients, reloaded, 30);
+    clients.pass(SECOND);
+
+    assert_eq!(corrected(&clients, 0).len(), 1);
+    assert_eq!(corrected(&clients, reloaded), corrected(&clients, 0));
+}
+
+#[test]
 fn only_the_host_says_that_a_count_is_complete() {
     let mut clients = without_the_last(4);
-    let message = game::message::Message::CompleteCounts(vec![(crate::ROUND, player(3))]);
+    let hosts = clients.sent(0).iter().rev().find_map(|sent| match &sent.message {
+        game::message::Message::Verdict(verdict) => Some(verdict.clone()),
+        _ => None,
+    });
+    let mut verdict = hosts.expect("the result is final");
+    verdict.complete.append(&mut verdict.missing);
+    let message = game::message::Message::Verdict(verdict);
 
     for to in [0, 1] {
         clients.forge(2, to, seesaw_protocol::peer::Channel::Control, &message);

@@ -101,8 +101,7 @@ const fn rate_of_kind(message: &Message, is_from_host: bool) -> Option<(&'static
         Message::Gesture(_) | Message::Gestures(_) => ("gestures", limits::GESTURES),
         Message::CountClosed { .. }
         | Message::Reveal { .. }
-        | Message::FinalScores(_)
-        | Message::CompleteCounts(_)
+        | Message::Verdict(_)
         | Message::GoingAway => {
             if is_from_host {
                 return None;

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use game::commitment::SealHash;
-use game::message::{self, Message};
+use game::message::{self, Message, Verdict};
 use game::result::MatchResult;
 use game::rules::Outcome;
 use game::stage::{RoundId, Stage, StageRecord};
@@ -35,7 +35,9 @@ pub(super) struct ResultChecker {
 impl ResultChecker {
     /// Records a declaration that the session of `page` sends.
     pub(super) fn note_sent(&mut self, page: &Tab, bytes: &[u8]) {
-        let Ok(Message::FinalScores(hash)) = message::decode(bytes) else { return };
+        let Ok(Message::Verdict(Verdict { scores: hash, .. })) = message::decode(bytes) else {
+            return;
+        };
         if self.hashes.contains(&hash) {
             return;
         }
@@ -49,7 +51,8 @@ impl ResultChecker {
     /// The session in `tab` gets a control message.
     pub(super) fn note_received(&mut self, tab: TabId, bytes: &[u8]) {
         for (hash, guests) in &mut self.fleeting {
-            if message::decode(bytes) == Ok(Message::FinalScores(*hash)) {
+            if matches!(message::decode(bytes), Ok(Message::Verdict(verdict)) if verdict.scores == *hash)
+            {
                 guests.push(tab);
             }
         }

@@ -12,7 +12,7 @@ use serde::Deserialize;
 
 use crate::admission::Admission;
 use crate::delta::{Delta, RoundDelta};
-use crate::session::rounds::Declaration;
+use crate::session::rounds::Labels;
 use crate::settings::{Fields, Settings};
 use crate::stage::{RoundId, Stage, StageRecord};
 use crate::team::Team;
@@ -92,7 +92,7 @@ pub(in crate::session) fn upgrade(bytes: Vec<u8>) -> Vec<u8> {
             Some(stored) => Some(stored.upgrade(room, &rounds)?),
             None => None,
         };
-        Some(super::encode(&Delta { stage, rounds, ..Delta::default() }, &Declaration::default()))
+        Some(super::encode(&Delta { stage, rounds, ..Delta::default() }, &Labels::default()))
     });
     upgraded.unwrap_or(bytes)
 }

@@ -24,7 +24,7 @@ fn meet_group_that_starts(ahead: Duration, round: RoundId, after: Duration) -> O
     let next_at = Some(FIRST_TIME);
     let result = StageRecord { round, settings, next_at, step: 0, ..record(1, Stage::Result) };
     owners.merge(&calling(result));
-    let mut rounds = Rounds::new(owners.room.now);
+    let mut rounds = Rounds::new(owners.room.now, Default::default());
     let rival = owners.room.connect(1, &hello(1, Some(term(0, 1))), true);
     rounds.begin_meeting_if_former_host(rival, &owners.rounds_context());
     let starts_at = owners.room.view().clock.shared(owners.room.now) + ahead;
@@ -67,7 +67,8 @@ fn a_host_does_not_call_an_impossible_start_again() {
     let round = Stage::Round { starts_at: now + limits::START_AHEAD + MICRO, roster: [].into() };
     owners.merge(&calling(StageRecord { step: 0, ..record(1, round) }));
 
-    let event = Rounds::new(owners.room.now).call_again(&owners.rounds_context());
+    let event =
+        Rounds::new(owners.room.now, Default::default()).call_again(&owners.rounds_context());
 
     assert_eq!(event, None);
 }
@@ -89,8 +90,8 @@ fn a_player_whom_either_groups_podium_excludes_stays_excluded() {
         let mut owners = Owners::new(0, 2);
         owners.merge(&calling(own));
 
-        let event =
-            Rounds::new(owners.room.now).join_groups(Some(&other), &owners.rounds_context());
+        let event = Rounds::new(owners.room.now, Default::default())
+            .join_groups(Some(&other), &owners.rounds_context());
 
         let excluded = event.map(|event| match event {
             Event::Call(record) => record.excluded,

@@ -2,15 +2,15 @@
 
 use alloc::vec::Vec;
 
+use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_room::count;
 
 use super::{
-    NEXT_MATCH, NEXT_ROUND, Play, ROUND, SECOND, Script, calling, claim, player, presses, record,
-    term,
+    NEXT_MATCH, NEXT_ROUND, Play, ROUND, SECOND, Script, calling, player, presses, record,
 };
-use crate::message::Message;
-use crate::stage::{Stage, StageRecord};
+use crate::message::{Message, Verdict};
+use crate::stage::{RoundId, Stage, StageRecord};
 use crate::{Control, Direction, limits};
 
 fn finish_round(script: &mut Script) {
@@ -76,7 +76,7 @@ fn each_result_is_provisional_by_itself_and_only_while_it_is_shown() {
     script.clear();
     script.pass(SECOND);
     assert!(script.session.is_result_provisional());
-    assert_eq!(count!(script.sent(script.link(1)), Message::FinalScores(_)), 0);
+    assert_eq!(count!(script.sent(script.link(1)), Message::Verdict(_)), 0);
 
     script.control(Control::Next);
     assert!(!script.session.is_result_provisional());
@@ -94,69 +94,87 @@ fn a_final_result_without_any_entries_is_corrected_by_the_first_presses() {
     assert_eq!(script.session.caveats().corrected.len(), 1);
 }
 
-/// The host declares the scores that its guest shows final.
-fn declare_scores(script: &mut Script) {
-    let hash = script.session.game().rounds.finality().shown_hash().expect("scores are shown");
-    script.receive(script.link(0), Message::FinalScores(hash));
-}
-
-/// A guest at a first, final result that lacks the seal of player 2, who is away.
-fn missing_a_player() -> Script {
+#[test]
+fn a_round_that_no_longer_counts_is_corrected() {
     let mut script = Script::guest(1, 3);
-    script.report_presence(&[0, 1]);
-    script.merge(&presses(ROUND, 2, 0));
+    script.merge(&presses(ROUND, 2, 4));
     script.skip_to(ROUND, Stage::Result);
     declare_scores(&mut script);
-    assert_eq!(script.session.caveats().missing, [player(2)]);
-    script
+
+    script.skip_to(ROUND, Stage::Podium { last: 0 });
+    declare_scores(&mut script);
+
+    assert_eq!(script.session.caveats().corrected.len(), 1);
+}
+
+/// The host declares the scores that its guest shows final.
+fn declare_scores(script: &mut Script) {
+    give_verdict(script, &[], &[]);
+}
+
+fn give_verdict(
+    script: &mut Script,
+    missing: &[(RoundId, PlayerId)],
+    complete: &[(RoundId, PlayerId)],
+) {
+    let scores = script.session.game().rounds.finality().shown_hash().expect("scores are shown");
+    let verdict = Verdict { scores, missing: missing.into(), complete: complete.into() };
+    script.receive(script.link(0), Message::Verdict(verdict));
+}
+
+/// The host's missing players at a stage, once it has stopped waiting for counts.
+fn missing_at(script: &mut Script, round: RoundId, stage: Stage) -> Vec<PlayerId> {
+    script.skip_to(round, stage);
+    script.pass(limits::FINAL_TIMEOUT);
+    assert!(!script.session.is_result_provisional());
+    script.session.caveats().missing
 }
 
 #[test]
 fn a_podium_misses_a_player_once_and_the_next_podium_does_not() {
-    let mut script = missing_a_player();
-    script.merge(&presses(NEXT_ROUND, 2, 0));
-    script.skip_to(NEXT_ROUND, Stage::Podium { last: 2 });
-    declare_scores(&mut script);
-    assert_eq!(script.session.caveats().missing, [player(2)]);
-    script.skip_to(NEXT_MATCH, Stage::Podium { last: 1 });
-    declare_scores(&mut script);
-    assert_eq!(script.session.caveats().missing, []);
-}
-
-#[test]
-fn a_result_misses_the_players_of_the_last_call_of_its_own_round() {
-    let mut script = Script::guest(1, 3);
-    script.report_presence(&[0, 1]);
-    for players in [2, 3] {
-        script.skip_to_round(ROUND, players);
-        finish_round(&mut script);
+    let mut script = Script::host(3);
+    for round in [ROUND, NEXT_ROUND] {
+        script.merge(&presses(round, 2, 0));
     }
+    assert_eq!(missing_at(&mut script, NEXT_ROUND, Stage::Podium { last: 2 }), [player(2)]);
 
-    // Neither the scripted host nor player 2 has sealed a count.
-    for (round, missing) in [(ROUND, &[player(0), player(2)][..]), (NEXT_ROUND, &[])] {
-        script.skip_to(round, Stage::Result);
-        declare_scores(&mut script);
-        assert_eq!(script.session.caveats().missing, missing);
-    }
+    script.merge(&presses(NEXT_MATCH, 0, 0));
+    assert_eq!(missing_at(&mut script, NEXT_MATCH, Stage::Podium { last: 1 }), []);
 }
 
 #[test]
-fn a_count_that_the_host_calls_complete_is_not_missed() {
-    let mut script = missing_a_player();
-    script.report_presence(&[0, 1, 2]);
-    script.receive(script.link(0), Message::CompleteCounts([(ROUND, player(2))].into()));
-    assert_eq!(script.session.caveats().missing, []);
+fn a_result_misses_the_players_who_were_called_to_its_own_round() {
+    let mut script = Script::host(3).in_round();
+    finish_round(&mut script);
+    assert_eq!(missing_at(&mut script, ROUND, Stage::Result), [player(1), player(2)]);
+
+    script.merge(&presses(NEXT_ROUND, 0, 0));
+    assert_eq!(missing_at(&mut script, NEXT_ROUND, Stage::Result), []);
 }
 
 #[test]
-fn a_count_that_a_player_found_complete_as_the_host_is_not_missed() {
-    let mut script = missing_a_player();
-    script.report_presence(&[0, 1, 2]);
-    let guest = script.connect_guest(2);
+fn a_guest_misses_whom_its_host_misses() {
+    let mut script = Script::guest(1, 4);
+    script.merge(&presses(ROUND, 2, 0));
+    script.skip_to(ROUND, Stage::Result);
+
+    give_verdict(&mut script, &[(ROUND, player(3))], &[(ROUND, player(2))]);
+
+    assert_eq!(script.session.caveats().missing, [player(3)]);
+}
+
+/// The new host has no entry of player 3, and has not heard the goodbye of player 2.
+#[test]
+fn a_new_host_misses_whom_the_last_host_missed() {
+    let mut script = Script::guest(1, 4);
+    script.merge(&presses(ROUND, 2, 0));
+    script.skip_to(ROUND, Stage::Result);
+    give_verdict(&mut script, &[(ROUND, player(3))], &[(ROUND, player(2))]);
+
     script.receive(script.link(0), Message::Room(RoomMessage::HandOver));
-    script.receive(guest, Message::Room(RoomMessage::Bye));
-    script.receive(script.link(0), Message::Room(RoomMessage::Claim(claim(term(3, 0)))));
-    assert_eq!(script.session.caveats().missing, []);
+
+    assert!(script.session.is_host());
+    assert_eq!(script.session.caveats().missing, [player(3)]);
 }
 
 #[test]
@@ -168,7 +186,7 @@ fn a_host_does_not_report_the_complete_counts_of_an_earlier_match() {
         script.merge(&presses(round, 2, 0));
         script.skip_to(round, Stage::Result);
 
-        let report = Message::CompleteCounts([(round, player(2))].into());
-        assert!(script.sent(script.link(1)).contains(&report));
+        let verdict = script.session.game().rounds.finality().verdict().expect("it is final");
+        assert_eq!(verdict.complete, [(round, player(2))]);
     }
 }

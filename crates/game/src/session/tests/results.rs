@@ -8,7 +8,7 @@ use super::{
 };
 use crate::commitment::SealHash;
 use crate::delta::Delta;
-use crate::message::Message;
+use crate::message::{Message, Verdict};
 use crate::stage::Stage;
 use crate::{Control, GameState, Phase, limits};
 use seesaw_room::count;
@@ -25,11 +25,11 @@ fn a_host_waits_for_a_connected_guest_without_a_seal_but_not_for_ever() {
     script.merge(&renaming(1));
     assert!(matches!(script.snapshot().phase, Phase::Result { .. }));
     assert!(script.session.is_result_provisional());
-    assert_eq!(count!(script.sent(script.link(1)), Message::FinalScores(_)), 0);
+    assert_eq!(count!(script.sent(script.link(1)), Message::Verdict(_)), 0);
 
     script.pass(MICRO);
     assert!(!script.session.is_result_provisional());
-    assert!(count!(script.sent(script.link(1)), Message::FinalScores(_)) > 0);
+    assert!(count!(script.sent(script.link(1)), Message::Verdict(_)) > 0);
 
     script.control(Control::Next);
     script.pass(limits::COUNTDOWN + script.snapshot().round_length() + limits::TALLY + SECOND);
@@ -59,7 +59,11 @@ fn a_guest_takes_no_hash_of_other_scores_for_a_declaration() {
     let host = script.connect(Side::Offerer, &hello(0, Some(term(9, 0))));
     script.receive(host, Message::Delta(calling(record(1, Stage::Result))));
 
-    script.receive(host, Message::FinalScores(SealHash::of_scores(&[])));
+    let scores = SealHash::of_scores(&[]);
+    script.receive(
+        host,
+        Message::Verdict(Verdict { scores, missing: [].into(), complete: [].into() }),
+    );
     script.pass(SECOND);
 
     assert!(!script.session.is_host());

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use game::commitment::Seal;
+use game::commitment::{Seal, SealHash};
 use game::delta::{Delta, Digest, RoundDelta, Section};
 use game::gesture::{Gesture, Reaction};
 use game::limits::{self, INCARNATIONS, Rate};
-use game::message::{self, Message, Report, Vote};
+use game::message::{self, Message, Report, Verdict, Vote};
 use game::stage::RoundId;
 use game::{Control, Direction, Writer};
 use practice::clients::{key, player};
@@ -103,7 +103,9 @@ fn a_guest_votes_reacts_and_warms_up_without_end() {
 fn a_guest_sends_notices_without_end() {
     let closed = Message::CountClosed { round: ROUND, hash: None };
     let reveal = Message::Reveal { round: ROUND, hash: None };
-    for notice in [closed, reveal, Message::GoingAway] {
+    let scores = SealHash::of_scores(&[]);
+    let verdict = Message::Verdict(Verdict { scores, missing: Vec::new(), complete: Vec::new() });
+    for notice in [closed, reveal, verdict, Message::GoingAway] {
         assert_refused(Channel::Control, &notice, limits::NOTICES, 0);
     }
 }

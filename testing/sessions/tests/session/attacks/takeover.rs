@@ -1,6 +1,6 @@
 //! A member wants the place of a host whose game works, or wants to remove its players (ADR 0003).
 
-use game::delta::{Delta, Digest, Section};
+use game::delta::{Delta, Section};
 use game::message::{self, Message};
 use game::stage::StageRecord;
 use game::{Control, GameEvent, limits};
@@ -223,12 +223,12 @@ fn a_former_host_waits_for_the_reload_of_the_incumbent_and_removes_it() {
 
     let former =
         clients.join_mute(seesaw_room::Config { incarnation: 1, ..config(2, Opening::Join) });
-    clients.greet(former, incumbent, &hello(key(2), 1, None));
+    clients.greet(former, incumbent, &hello(key(2), 1, Some(Term { number: 2, host: replica(2) })));
     for removal in removals_of_the_host() {
         clients.forge(former, incumbent, Channel::Control, &removal);
     }
 
-    assert_eq!(clients.snapshot(incumbent).connection, Connection::Connected);
+    assert!(matches!(clients.snapshot(incumbent).connection, Connection::Connected { .. }));
 }
 
 /// Player 1 has hosted until it vanished, and player 2 has never hosted.
