@@ -140,6 +140,7 @@ impl Checkers {
     ) -> Result<(), Violation> {
         if channel == Channel::Control {
             self.stages.note_received(&scene.tabs[tab], link, bytes);
+            self.steps.note_received(scene, tab, link, bytes);
             self.results.note_received(tab, bytes);
             return self.order.check(&scene.tabs[tab], link, bytes);
         }

@@ -17,19 +17,52 @@ use crate::violation::Violation;
 
 #[derive(Debug, Default)]
 pub(super) struct AnnouncementChecker {
-    /// The last final result that the page in each tab has shown.
+    /// The last final result that each tab has shown, on this page or before a reload.
     announced: BTreeMap<TabId, Announcement>,
     /// The pages that showed a final result after their last step.
     showing: BTreeMap<TabId, Replica>,
     /// The players who were removed from a finished match, and its podium.
     removed_on_podium: BTreeMap<PlayerId, StageRecord>,
-    /// The terms in which pages have hosted.
-    terms: BTreeSet<Term>,
+    calls: Calls,
+}
+
+/// Watches for a host that calls a stage without knowing what another host has decided. That is what makes a partition,
+/// and a handover alone does not.
+#[derive(Debug, Default)]
+struct Calls {
+    /// The stages that were called, by their terms and steps.
+    called: BTreeSet<(Term, u32)>,
+    /// The stage that was called last.
+    last: Option<(Term, u32)>,
+    /// The stage of each tab after its last step.
+    held: BTreeMap<TabId, (Term, u32)>,
+    /// The most removals that any page has held.
+    removals: usize,
+    have_diverged: bool,
+}
+
+impl Calls {
+    /// A page holds this stage and so many removals after a step.
+    fn note(&mut self, tab: TabId, record: &StageRecord, removals: usize) {
+        let stage = (record.term, record.step);
+        let held_before = self.held.insert(tab, stage);
+        self.removals = self.removals.max(removals);
+        let is_new_call = self.called.insert(stage);
+        if !is_new_call {
+            return;
+        }
+        let missed_call =
+            self.last.is_some_and(|last| last.0 != record.term && held_before != Some(last));
+        self.have_diverged |= missed_call || removals < self.removals;
+        self.last = Some(stage);
+    }
 }
 
 /// A final result or podium, and what it was computed from.
 #[derive(Debug)]
 struct Announcement {
+    /// The page that showed it.
+    replica: Replica,
     basis: Basis,
     outcomes: Vec<(RoundId, Outcome)>,
     points: BTreeMap<PlayerId, u64>,
@@ -72,9 +105,15 @@ impl AnnouncementChecker {
         self.showing.remove(&tab);
     }
 
-    /// A new page must show a final result if the tab's last page did, unless that page crashed.
+    /// A new page must show a final result if the tab's last page did, and must tell of changes to what the tab has
+    /// shown. A page that crashed may not have saved either.
     pub(super) fn page_opened(&mut self, scene: &Scene, tab: TabId) -> Result<(), Violation> {
-        self.forget(tab);
+        let is_lost = |it: &Announcement| {
+            scene.ledger.is_destroyed(it.replica) || it.replica.player != scene.tabs[tab].player()
+        };
+        if self.announced.get(&tab).is_some_and(is_lost) {
+            self.forget(tab);
+        }
         let was_final = self.showing.remove(&tab).is_some_and(|it| !scene.ledger.is_destroyed(it));
         if was_final && scene.tabs[tab].session().is_some_and(Session::is_result_provisional) {
             return Err(Violation::Undecided { tab });
@@ -87,9 +126,9 @@ impl AnnouncementChecker {
         let page = &scene.tabs[tab];
         let Some(session) = page.session() else { return Ok(()) };
         self.showing.remove(&tab);
-        self.terms.extend(session.state().host_term());
         let Some(record) = session.state().stage() else { return Ok(()) };
         self.note_stage(record);
+        self.calls.note(tab, record, removals(session));
         if record.stage != Stage::Result && !is_podium(record) {
             return Ok(());
         }
@@ -103,7 +142,8 @@ impl AnnouncementChecker {
             return Ok(());
         }
         let snapshot = session.snapshot(page.local(scene.env.now()));
-        let before = self.announced.insert(tab, Announcement::new(basis, snapshot));
+        let before =
+            self.announced.insert(tab, Announcement::new(session.replica(), basis, snapshot));
         let after = &self.announced[&tab];
         let Some(before) = before.filter(|before| before.is_contradicted_by(after)) else {
             return Ok(());
@@ -125,20 +165,20 @@ impl AnnouncementChecker {
             now.counts.iter().any(|count| was_announced(count.0) && !then.counts.contains(count));
 
         let mut removed = then.members.iter().filter(|player| !now.members.contains(player));
-        let has_had_rivals = self.terms.len() > 1;
         has_late_presses
             || removed.any(|player| !self.removed_on_podium.contains_key(player))
-            || (has_had_rivals && is_from_other_group(&then.record, now))
+            || (self.calls.have_diverged && is_from_other_group(&then.record, now))
     }
 }
 
 impl Announcement {
-    fn new(basis: Basis, snapshot: Snapshot) -> Self {
+    fn new(replica: Replica, basis: Basis, snapshot: Snapshot) -> Self {
         let scorers = snapshot.players.iter().filter(|player| player.points > 0);
         Self {
             points: scorers.map(|player| (player.id, player.points)).collect(),
             teams: snapshot.teams.map(|teams| teams.map(|team| team.match_per_head)),
             outcomes: snapshot.result.rounds.into_iter().map(|it| (it.id, it.outcome)).collect(),
+            replica,
             basis,
         }
     }
@@ -167,7 +207,7 @@ impl Basis {
         Self {
             record: record.clone(),
             members: state.members(),
-            removals: state.remembered() - state.members().len(),
+            removals: removals(session),
             counts: state.rounds().flat_map(counts_of).collect(),
             seals: state.rounds().flat_map(|round| state.sealed(round)).count(),
         }
@@ -192,6 +232,10 @@ fn is_from_other_group(then: &StageRecord, now: &Basis) -> bool {
         || has_other_removals
 }
 
+fn removals(session: &Session) -> usize {
+    session.state().remembered() - session.state().members().len()
+}
+
 const fn is_podium(record: &StageRecord) -> bool {
     matches!(record.stage, Stage::Podium { .. })
 }
@@ -206,6 +250,24 @@ mod tests {
         let host = Replica { player: PlayerId::from_random(number.into()), incarnation: 0 };
         let round = RoundId { match_no, round_no: 1 };
         StageRecord::new(round, Term { number, host }, 1, Settings::default(), stage)
+    }
+
+    #[test]
+    fn a_handover_is_a_partition_only_if_the_new_host_has_missed_a_call_or_a_removal() {
+        let [first, second] = [0, 1].map(TabId::new);
+        for (has_call, removals, have_diverged) in
+            [(true, 1, false), (false, 1, true), (true, 0, true)]
+        {
+            let mut calls = Calls::default();
+            calls.note(first, &called_in_term(1, 1, Stage::Result), 1);
+            if has_call {
+                calls.note(second, &called_in_term(1, 1, Stage::Result), removals);
+            }
+
+            calls.note(second, &called_in_term(2, 1, Stage::Podium { last: 1 }), removals);
+
+            assert_eq!(calls.have_diverged, have_diverged);
+        }
     }
 
     #[test]

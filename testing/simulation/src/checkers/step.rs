@@ -8,8 +8,9 @@ use game::Session;
 use game::stage::{RoundId, Stage, StageRecord};
 use seesaw_proof::key::Statement;
 use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::peer::{self, Message, Refusal};
 use seesaw_protocol::term::Term;
-use seesaw_room::{Connection, Ending};
+use seesaw_room::{Connection, Ending, LinkId};
 
 use crate::counts::{Pair, covers};
 use crate::ids::TabId;
@@ -30,8 +31,10 @@ pub(super) struct StepChecker {
     hosts: BTreeMap<Term, (TabId, Replica)>,
     /// The statements that each player has asked to sign.
     signed: Vec<(PlayerId, Statement)>,
-    /// The tabs in which a page has had a byzantine host.
-    had_byzantine_host: BTreeSet<TabId>,
+    /// The byzantine players who have been the host of a page in each tab.
+    byzantine_hosts: BTreeSet<(TabId, PlayerId)>,
+    /// The byzantine players who have told the present page of each tab that its player is removed.
+    removers: BTreeSet<(TabId, PlayerId)>,
     max_links: usize,
 }
 
@@ -54,7 +57,8 @@ impl StepChecker {
             seen,
             hosts: BTreeMap::new(),
             signed: Vec::new(),
-            had_byzantine_host: BTreeSet::new(),
+            byzantine_hosts: BTreeSet::new(),
+            removers: BTreeSet::new(),
             max_links: 0,
         }
     }
@@ -79,6 +83,24 @@ impl StepChecker {
         self.signed.push((player, statement));
     }
 
+    /// The session in `tab` gets a control message.
+    pub(super) fn note_received(&mut self, scene: &Scene, tab: TabId, link: LinkId, bytes: &[u8]) {
+        let Some(sender) = scene.peer(tab, link).map(|sender| &scene.tabs[sender]) else { return };
+        if !sender.is_byzantine() {
+            return;
+        }
+        let is_removal = match peer::decode(bytes) {
+            Ok(Message::Refused(Refusal::Removed)) => true,
+            Ok(Message::Delta(delta, _)) => {
+                delta.removals.iter().any(|it| it.player == scene.tabs[tab].player())
+            }
+            _ => false,
+        };
+        if is_removal {
+            self.removers.insert((tab, sender.player()));
+        }
+    }
+
     /// The session in `tab` holds nothing of what it held before.
     pub(super) fn forget(&mut self, tab: TabId) {
         self.seen[tab.index()] = Seen::default();
@@ -87,6 +109,7 @@ impl StepChecker {
     /// The session of a new page must hold the counts that the tab's last page saved.
     pub(super) fn page_opened(&mut self, scene: &Scene, tab: TabId) -> Result<(), Violation> {
         self.seen[tab.index()] = Seen::default();
+        self.removers.retain(|&(told, _)| told != tab);
         let page = &scene.tabs[tab];
         let Some(session) = page.session() else { return Ok(()) };
         for &((round, replica), saved) in page.saved_counts() {
@@ -113,8 +136,8 @@ impl StepChecker {
         if links > game::limits::LINKS || scene.signalling.socket_count(tab) > SOCKETS {
             return Err(Violation::QueueOver { tab });
         }
-        if has_byzantine_host(session, scene) {
-            self.had_byzantine_host.insert(tab);
+        if let Some(host) = byzantine_host(session, scene) {
+            self.byzantine_hosts.insert((tab, host));
         }
         if session.next_wake().is_none() {
             self.check_end(page, session, scene)?;
@@ -152,9 +175,11 @@ impl StepChecker {
                 session.state().stage().is_none_or(|record| record.stage == Stage::Lobby)
             }
             // A dishonest host refuses whom it wants.
-            Ending::Refused => has_byzantine_host(session, scene),
+            Ending::Refused => byzantine_host(session, scene).is_some(),
             // A page believes its present and former hosts, and a lie that one told as a guest may arrive only now.
-            Ending::Removed => self.had_byzantine_host.contains(&page.id()),
+            Ending::Removed => {
+                self.removers.intersection(&self.byzantine_hosts).any(|&(tab, _)| tab == page.id())
+            }
             _ => false,
         }
     }
@@ -259,8 +284,9 @@ impl Seen {
     }
 }
 
-fn has_byzantine_host(session: &Session, scene: &Scene) -> bool {
-    session.state().host_term().is_some_and(|term| scene.tabs.is_byzantine(term.host.player))
+fn byzantine_host(session: &Session, scene: &Scene) -> Option<PlayerId> {
+    let host = session.state().host_term()?.host.player;
+    scene.tabs.is_byzantine(host).then_some(host)
 }
 
 #[cfg(test)]
@@ -271,7 +297,7 @@ mod tests {
     use crate::plan::Plan;
 
     #[test]
-    fn a_page_may_end_as_removed_without_a_removal_only_if_it_had_a_byzantine_host() {
+    fn a_page_may_end_as_removed_without_a_removal_only_if_a_byzantine_host_of_its_own_said_so() {
         let mut rng = Rng::new(0);
         let mut scene: Scene = Scene::new(Plan::with_only_bad_links(&mut rng), rng, false);
         let tab = TabId::new(1);
@@ -281,9 +307,12 @@ mod tests {
         let page = &scene.tabs[tab];
         let session = page.session().unwrap();
         let mut checker = StepChecker::new(scene.tabs.len());
+        let [host, other] = [1, 2].map(PlayerId::from_random);
+        checker.byzantine_hosts.insert((tab, host));
+        checker.removers.insert((tab, other));
         assert!(!checker.is_valid_ending(Ending::Removed, page, session, &scene));
 
-        checker.had_byzantine_host.insert(tab);
+        checker.removers.insert((tab, host));
 
         assert!(checker.is_valid_ending(Ending::Removed, page, session, &scene));
         assert!(!checker.is_valid_ending(Ending::Full, page, session, &scene));
