@@ -7,7 +7,7 @@
 use alloc::vec::Vec;
 
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::peer::{Channel, DecodeError, Message};
+use seesaw_protocol::peer::{Channel, DecodeError};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 

@@ -4,7 +4,7 @@ use core::mem::take;
 
 use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::peer::{Bytes, Message};
+use seesaw_protocol::peer::Message;
 use seesaw_protocol::time::Instant;
 
 use super::directory::Directory;

@@ -8,7 +8,7 @@ use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::handshake::Side;
 use seesaw_protocol::id::Address;
 use seesaw_protocol::invitation::InviteCodes;
-use seesaw_protocol::peer::{self, Bytes, Channel, Hello, Message, Present};
+use seesaw_protocol::peer::{self, Channel, Hello, Message, Present};
 use seesaw_protocol::signalling::{Envelope, Kind};
 use seesaw_protocol::term::Claim;
 use seesaw_protocol::time::Instant;

@@ -235,12 +235,12 @@ fn a_page_that_reloads_in_the_next_round_is_told_when_late_presses_change_the_fi
     let mut clients = without_the_last(4);
     clients.control(0, Control::Next);
     clients.pass(SECOND);
-    clients.input(1, seesaw_room::Input::Unloading);
+    clients.input(1, Input::Unloading);
     let reloaded = clients.reload(1, Opening::Join, Duration::ZERO);
     clients.pass(SECOND);
 
     clients.wake_up(3);
-    crate::await_result(&mut clients, reloaded, 30);
+    await_result(&mut clients, reloaded, 30);
     clients.pass(SECOND);
 
     assert_eq!(corrected(&clients, 0).len(), 1);

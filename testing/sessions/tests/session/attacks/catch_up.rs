@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use game::delta::{Delta, Digest, RoundDelta, Section};
+use game::delta::{Delta, RoundDelta, Section};
 use game::message::Message;
 use game::settings::Settings;
 use game::stage::{RoundId, Stage, StageRecord};

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use game::commitment::{Commitment, Seal};
-use game::delta::{Count, Delta, Digest, LiveCount, PlacedReplica, RoundDelta};
+use game::delta::{Count, Delta, LiveCount, PlacedReplica, RoundDelta};
 use game::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
 use game::message::{self, Message};
 use game::settings::Settings;

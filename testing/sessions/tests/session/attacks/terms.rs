@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use game::delta::Digest;
 use game::gesture::{Gesture, Reaction};
 use game::message::{Message, Report, Vote};
 use game::stage::StageRecord;
