@@ -41,7 +41,7 @@ fn settle(rounds: &mut Rounds, owners: &mut Owners) -> Vec<Event> {
 /// The host of two players, who has just called the first round.
 fn counting_down() -> (Rounds, Owners) {
     let mut owners = Owners::new(0, 2);
-    let mut rounds = Rounds::new(owners.room.now, Default::default());
+    let mut rounds = Rounds::new(owners.room.now, Labels::default());
     let Some(Event::Call(record)) =
         rounds.call_requested(&Control::Start, &owners.rounds_context())
     else {
@@ -107,7 +107,7 @@ fn a_vote_is_reported_at_once_only_in_a_small_game() {
         let owners = Owners::new(0, limits::PROMPT_REPORTS as u64 + more);
         let context = owners.rounds_context();
         let out = &mut Outbox::default();
-        let events = Rounds::new(owners.room.now, Default::default()).handle_control(
+        let events = Rounds::new(owners.room.now, Labels::default()).handle_control(
             &Control::Ready(true),
             &context,
             out,

@@ -6,7 +6,7 @@ use seesaw_room::limits::FIRST_TIME;
 
 use super::{MICRO, NEXT_MATCH, NEXT_ROUND, Owners, ROUND, calling, hello, player, record, term};
 use crate::limits;
-use crate::session::rounds::{Event, Rounds};
+use crate::session::rounds::{Event, Labels, Rounds};
 use crate::settings::Settings;
 use crate::stage::{RoundId, Stage, StageRecord};
 use crate::team::Team;
@@ -24,7 +24,7 @@ fn meet_group_that_starts(ahead: Duration, round: RoundId, after: Duration) -> O
     let next_at = Some(FIRST_TIME);
     let result = StageRecord { round, settings, next_at, step: 0, ..record(1, Stage::Result) };
     owners.merge(&calling(result));
-    let mut rounds = Rounds::new(owners.room.now, Default::default());
+    let mut rounds = Rounds::new(owners.room.now, Labels::default());
     let rival = owners.room.connect(1, &hello(1, Some(term(0, 1))), true);
     rounds.begin_meeting_if_former_host(rival, &owners.rounds_context());
     let starts_at = owners.room.view().clock.shared(owners.room.now) + ahead;
@@ -68,7 +68,7 @@ fn a_host_does_not_call_an_impossible_start_again() {
     owners.merge(&calling(StageRecord { step: 0, ..record(1, round) }));
 
     let event =
-        Rounds::new(owners.room.now, Default::default()).call_again(&owners.rounds_context());
+        Rounds::new(owners.room.now, Labels::default()).call_again(&owners.rounds_context());
 
     assert_eq!(event, None);
 }
@@ -90,7 +90,7 @@ fn a_player_whom_either_groups_podium_excludes_stays_excluded() {
         let mut owners = Owners::new(0, 2);
         owners.merge(&calling(own));
 
-        let event = Rounds::new(owners.room.now, Default::default())
+        let event = Rounds::new(owners.room.now, Labels::default())
             .join_groups(Some(&other), &owners.rounds_context());
 
         let excluded = event.map(|event| match event {
