@@ -33,7 +33,7 @@
 //   - Ben has just found the host silent.
 //   - Ben's own clock has jumped, so that the times which the host reports look false to him. In this case it is enough
 //     that Mallory was the successor earlier.
-// - Mallory can throw out the current host, say Ana, if Mallory was Ana's host and has not been her guest since. Ana's
+// - Mallory can throw out the current host, say Ana, if Mallory was Ana's host and has not followed her since. Ana's
 //   page can't tell that from a removal which Mallory ordered while the two were cut off from each other.
 // - If Mallory controls several players, they can together send more signatures than a guest accepts from its host. The
 //   host forwards all these signatures, so the honest guests take the host for a flooder and disconnect from it.

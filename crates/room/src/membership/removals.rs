@@ -111,8 +111,9 @@ impl Membership {
         self.rejoined.retain(|former| *former != host && self.followed.contains(former));
     }
 
-    /// As the host: records that a guest has answered a ping. No honest page does that for a player whom it has removed.
-    pub(crate) fn record_guest(&mut self, guest: PlayerId, out: &mut Outbox) {
+    /// As the host: records that a guest has named this player as its host. No honest page follows a player whom it has
+    /// removed.
+    pub(crate) fn record_follower(&mut self, guest: PlayerId, out: &mut Outbox) {
         if self.may_be_removed_by(guest) {
             self.rejoined.push(guest);
             out.mark_unsaved();

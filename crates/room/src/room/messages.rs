@@ -227,11 +227,6 @@ impl Room {
     /// Uses the host's pong as a sample of the room's clock. If either clock has jumped, samples are refused until
     /// the link is closed; the next link then synchronises the clock afresh.
     fn receive_pong(&mut self, link: LinkId, nonce: u32, time: RoomTime) -> RoutingResult {
-        if self.role().is_host()
-            && let Some(guest) = self.peers.get(link)
-        {
-            self.membership.record_guest(guest.player(), &mut self.outbox);
-        }
         let Some(sent) = self.peers.receive_pong(self.now, link, nonce, self.role()) else {
             return Ok(());
         };
@@ -247,6 +242,12 @@ impl Room {
         via: Via,
     ) {
         let is_new_follower = self.peers.record_claim(link, claim, self.identity.me, self.role());
+        if let Some(peer) = self.peers.get(link)
+            && self.role().is_host()
+            && peer.follows(self.identity.me)
+        {
+            self.membership.record_follower(peer.player(), &mut self.outbox);
+        }
         if is_new_follower {
             // The peer ignored our presence reports while it followed another host.
             self.send_presence(app, link);

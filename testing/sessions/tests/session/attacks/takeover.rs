@@ -194,6 +194,9 @@ fn after_player_2_has_hosted() -> Clients {
         clients.control(host, Control::HandOver(player(next)));
         clients.pass(5 * SECOND);
     }
+    for client in 0..3 {
+        clients.forget(client);
+    }
     clients
 }
 
