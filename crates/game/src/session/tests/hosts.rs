@@ -8,7 +8,7 @@ use seesaw_protocol::membership::Member;
 use seesaw_protocol::peer::{Hello, Message as RoomMessage};
 use seesaw_room::{Input, Opening, count};
 
-use super::{Play, ROUND, SECOND, Script, claim, config, hello, presses, replica, term, writer};
+use super::{Play, ROUND, SECOND, Script, claim, config, hello, presses, replica, term};
 use crate::admission::Admission;
 use crate::delta::Delta;
 use crate::gesture::Gesture;

@@ -14,7 +14,7 @@ use crate::commitment::SealHash;
 use crate::delta::Section;
 use crate::limits;
 use crate::message::Verdict;
-use crate::result::MatchResult;
+use crate::result::{MatchResult, RoundResult};
 use crate::session::rounds::Context;
 use crate::stage::{RoundId, StageRecord};
 
@@ -62,7 +62,7 @@ impl Summary {
             }
             let scores =
                 result.round(round).filter(|it| it.players.iter().any(|it| it.tally.presses() > 0));
-            rounds.push((round, scores.map(|scores| scores.scores_hash())));
+            rounds.push((round, scores.map(RoundResult::scores_hash)));
 
             let roster = roster.filter(|(of, _)| *of == round).map(|(_, roster)| roster);
             let committed = state.section(Section::Commitments(round)).commitments;
