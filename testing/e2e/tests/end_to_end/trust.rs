@@ -12,7 +12,7 @@ const INVENT_PRESSES: &str = "const send = RTCDataChannel.prototype.send;
     window.invented = 0;
     RTCDataChannel.prototype.send = function (data) {
         const bytes = Uint8Array.from(data);
-        if (bytes[0] === 0x85) {
+        if (bytes[0] === 0x83) {
             for (let at = 6; at < bytes.length; at += 20) bytes[at] += 5;
             invented += 1;
         }
