@@ -185,7 +185,7 @@ impl StoreAdapter {
             });
         } else if store == Store::Device {
             // If this fails, the tab's saved session still has the change.
-            _ = database::write_without_waiting((self.room, store), &request);
+            _ = database::write_without_waiting((self.room, store), &request.add, &request.delete);
         } else if let Some(access_token) = &self.access_token
             && let Ok(exchange) = Exchange::start(&request, access_token)
         {

@@ -11,8 +11,9 @@ use seesaw_room::shared::Store;
 
 use super::database;
 
-/// A smaller piece is not worth an IndexedDB transaction, and is not cached. A room has at most about 32 such pieces.
-const MIN_PIECE_BYTES: usize = 160;
+/// A smaller piece is not worth an IndexedDB transaction, and is not cached. A room has at most about 32 such pieces,
+/// among them the one that each tick or typed letter replaces.
+const MIN_PIECE_BYTES: usize = 600;
 
 pub(super) struct Cache {
     room: RoomId,
@@ -42,24 +43,17 @@ impl Cache {
         let is_accepted = response.refusal.is_none();
         let is_gone =
             |id: &mut _| response.gone.contains(id) || (is_accepted && request.delete.contains(id));
-        let mut delete: Vec<_> = self.cached_ids.extract_if(.., is_gone).collect();
-        let write = |add, delete| {
-            let request = Request { add, delete, ..Request::default() };
-            // A failed write only costs a download later. The application learns of a broken database anyway, because
-            // the session's own requests to it fail too.
-            let _ = database::write_without_waiting((self.room, Store::Server), &request);
-        };
+        let delete: Vec<_> = self.cached_ids.extract_if(.., is_gone).collect();
 
         let uploaded = if is_accepted { request.add.as_ref() } else { None };
-        for piece in response.pieces.iter().chain(uploaded) {
-            if piece.bytes.len() >= MIN_PIECE_BYTES && self.cached_ids.len() < PIECES {
-                self.cached_ids.push(piece.id);
-                // The deletions share the transaction of the first write.
-                write(Some(piece.clone()), take(&mut delete));
-            }
-        }
-        if !delete.is_empty() {
-            write(None, delete);
+        let new = response.pieces.iter().chain(uploaded);
+        let worthwhile = new.filter(|piece| piece.bytes.len() >= MIN_PIECE_BYTES);
+        let add = Vec::from_iter(worthwhile.take(PIECES.saturating_sub(self.cached_ids.len())));
+        self.cached_ids.extend(add.iter().map(|piece| piece.id));
+        if !add.is_empty() || !delete.is_empty() {
+            // A failed write only costs a download later. The application learns of a broken database anyway, because
+            // the session's own requests to it fail too.
+            let _ = database::write_without_waiting((self.room, Store::Server), add, &delete);
         }
     }
 

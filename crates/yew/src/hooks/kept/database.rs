@@ -99,7 +99,7 @@ pub(super) async fn forget(room: RoomId) -> Result<(), Failure> {
 /// that the caller lacks, and the ids of the caller's known pieces that are no longer stored.
 pub(super) async fn exchange(location: Location, request: &Request) -> Result<Response, Failure> {
     let (transaction, pieces) = begin_transaction(PIECES).await?;
-    write(&pieces, location, request)?;
+    write(&pieces, location, request.add.as_slice(), &request.delete)?;
 
     // Each known piece counts as gone until its key is found.
     let mut response = Response { gone: request.known.clone(), ..Response::default() };
@@ -107,7 +107,15 @@ pub(super) async fn exchange(location: Location, request: &Request) -> Result<Re
     let range = key_range(location)?;
     let keys = await_request(pieces.get_all_keys(Some(range.into()), None)?).await;
     // If the write has failed, this request knows only that the transaction was aborted.
-    let keys = keys.map_err(|failure| cause_of_abort(&transaction).unwrap_or(failure))?;
+    let mut keys = keys.map_err(|failure| cause_of_abort(&transaction).unwrap_or(failure))?;
+    if request.known.is_empty() && request.add.is_none() {
+        // One request for all pieces is much faster than one for each. It returns them in the order of their keys.
+        let values = pieces.get_all(Some(key_range(location)?.into()), None)?.await?;
+        for (key, value) in keys.drain(..).zip(values) {
+            let id = piece_id(&key).ok_or(Failure::Unreadable)?;
+            response.pieces.push(Piece { id, bytes: bytes(&value)? });
+        }
+    }
     for key in keys {
         let id = piece_id(&key).ok_or(Failure::Unreadable)?;
         response.gone.retain(|gone| *gone != id);
@@ -130,22 +138,31 @@ pub(super) async fn exchange(location: Location, request: &Request) -> Result<Re
     Ok(response)
 }
 
-/// Commits the changes of a request without waiting. The browser finishes them even if the page is gone by then.
+/// Adds and deletes pieces without waiting. The browser finishes them even if the page is gone by then.
 /// Fails unless the database is already open.
-pub(super) fn write_without_waiting(location: Location, request: &Request) -> Result<(), Failure> {
+pub(super) fn write_without_waiting<'a>(
+    location: Location,
+    add: impl IntoIterator<Item = &'a Piece>,
+    delete: &[PieceId],
+) -> Result<(), Failure> {
     let (transaction, pieces) = begin_if_connected(PIECES)?;
-    write(&pieces, location, request)?;
+    write(&pieces, location, add, delete)?;
     transaction.commit()?;
     Ok(())
 }
 
-fn write(pieces: &ObjectStore, location: Location, request: &Request) -> Result<(), Failure> {
+fn write<'a>(
+    pieces: &ObjectStore,
+    location: Location,
+    add: impl IntoIterator<Item = &'a Piece>,
+    delete: &[PieceId],
+) -> Result<(), Failure> {
     let key =
         |id| JsValue::from(format!("{}{:032x}", key_prefix(location), u128::from_be_bytes(id)));
-    if let Some(Piece { id, bytes }) = &request.add {
+    for Piece { id, bytes } in add {
         pieces.put(&Uint8Array::from(&bytes[..]), Some(&key(*id)))?;
     }
-    for &id in &request.delete {
+    for &id in delete {
         pieces.delete(key(id))?;
     }
     Ok(())
