@@ -5,13 +5,15 @@
 //   random rows. Our page joins the ticks of a burst in its stores, while Yjs stores each tick. For *all that follows*,
 //   a checkbox is clicked 30 times, 107 ms apart. The figure is the CPU time of the page's main thread until 0.6
 //   s after the last click, divided by 30. It includes rendering, sending and storing, and with `--keep-rooms` also the
-//   writes to the server.
+//   writes to the server. The clicks begin once the pages have purged what the bursts have overwritten.
 // - **Opening.** Each page opens its long list 15 times from IndexedDB, with its code in the cache and no other page
 //   online. The time ends when the rows are in the document. The application's code starts in `main`, or after the
 //   imports.
 // - **From the server.** Three new browsers open each list while no other page is online.
 // - **Removals.** Each of 100 edits inserts 1,000 rows at random places, and removes random rows until 20 are left. Our
 //   figure is all that a page stores which joins afterwards. That of Yjs is the length of `encodeStateAsUpdate`.
+// - **Visitors.** Two browsers that know a long list visit it in turn, and each ticks a row that nobody has ticked. The
+//   figures are the bodies of the last visitor's requests to the server's store, and of their responses.
 // - **A returning peer.** The figure for Yjs is a state vector and an update in each direction, without a network.
 // - **Beside another build** of our page, whose `dist` folder is the argument. That build is measured with
 //   `--keep-rooms`, and it also makes lists which this build then ticks and opens.
@@ -23,6 +25,7 @@ use e2e::{
     Build, Comparison, Device, Player, Server, Testbed, copy_folder, example, percentile,
     print_table, run_scenario, wait::until_page, yjs,
 };
+use futures_util::future::try_join_all;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -32,6 +35,7 @@ const LISTS: [(&str, usize); 2] = [("short", 10), ("long", 10_000)];
 const TURNS: usize = 5;
 const OPENINGS: usize = 15;
 const NEWCOMERS: usize = 3;
+const VISITS: usize = 4;
 
 /// An odd multiple of the ten rows that a page shows, so that they all end ticked.
 const TICKS: u8 = 30;
@@ -88,6 +92,32 @@ const STORED: &str = "const result = request => new Promise((resolve, reject) =>
     }
     return bytes;";
 
+/// Waits until the site's databases have not changed for longer than a purge is delayed.
+const QUIET: &str = "const result = request => new Promise((resolve, reject) =>
+        Object.assign(request, { onsuccess: () => resolve(request.result), onerror: reject }));
+    const keys = async () => {
+        const database = await result(indexedDB.open('seesaw rooms'));
+        const all = await result(database.transaction('pieces').objectStore('pieces').getAllKeys());
+        database.close();
+        return all.join();
+    };
+    if (window.bytesOfReturn) return;
+    for (let before, after = await keys(); before !== after; after = await keys()) {
+        before = after;
+        await new Promise(resolve => setTimeout(resolve, 2500));
+    }";
+
+/// Adds up in `traffic` the bytes that the page sends to the server's store, and those that it gets.
+const METER: &str = "window.traffic = [0, 0];
+    window.fetch = (send => async (url, options) => {
+        const response = await send(url, options);
+        if (String(url).endsWith('kept-rooms')) {
+            traffic[0] += options.body.length;
+            response.clone().arrayBuffer().then(body => { traffic[1] += body.byteLength; });
+        }
+        return response;
+    })(fetch);";
+
 /// One library's page, and its samples. Times are in milliseconds.
 #[derive(Default)]
 struct Side {
@@ -99,6 +129,8 @@ struct Side {
     from_page_start: Vec<f64>,
     from_code_start: Vec<f64>,
     bytes_after_churn: f64,
+    /// The bytes that a returning visitor sends, and those that she gets.
+    traffic: [f64; 2],
 }
 
 /// A site that has the files of two builds.
@@ -205,6 +237,15 @@ async fn measure(testbed: &Testbed) -> Result<(Vec<Side>, f64)> {
             newcomer.browser().kill()?;
         }
     }
+    for page in [&ana, &ben] {
+        page.browser().add_preload_script(METER).await?;
+    }
+    for (index, side) in sides.iter_mut().enumerate() {
+        let has_store = index == 0 || index > 2;
+        if has_store {
+            side.traffic = side.visit_in_turn([&ana, &ben]).await?;
+        }
+    }
     Ok((sides, bytes_of_return))
 }
 
@@ -231,6 +272,27 @@ impl Side {
         }
         Ok(address)
     }
+
+    /// Returns the traffic of the last of some visitors, each of whom ticks a row of a long list.
+    async fn visit_in_turn(&self, pages: [&Player; 2]) -> Result<[f64; 2]> {
+        let address = self.make_list(pages, LISTS[1]).await?;
+        until_quiet(pages).await?;
+        for page in pages {
+            leave(page).await?;
+        }
+
+        let mut traffic = [0.0; 2];
+        for (row, visitor) in pages.into_iter().cycle().take(VISITS).enumerate() {
+            open(visitor, &address, LISTS[1].1).await?;
+            run::<()>(visitor, &format!("document.querySelectorAll('input')[{row}].click()"))
+                .await?;
+            run::<()>(visitor, QUIET).await?;
+            until_saved(visitor).await?;
+            traffic = run(visitor, "return traffic").await?;
+            leave(visitor).await?;
+        }
+        Ok(traffic)
+    }
 }
 
 impl List {
@@ -239,6 +301,7 @@ impl List {
         let [ana, ben] = pages;
         self.calls.extend(run::<Vec<f64>>(ana, BURSTS).await?);
         settle(pages).await?;
+        until_quiet(pages).await?;
         let unticked: String = run(ana, &format!("return {}", boxes("!box.checked"))).await?;
         let before = [thread_ms(ana).await?, thread_ms(ben).await?];
         ana.browser().script::<()>(&asynchronous(TICK), vec![TICKS.into()]).await?;
@@ -318,6 +381,10 @@ async fn settle([ana, ben]: [&Player; 2]) -> Result<()> {
     Ok(())
 }
 
+async fn until_quiet(pages: [&Player; 2]) -> Result<()> {
+    try_join_all(pages.map(|page| run::<()>(page, QUIET))).await.map(drop)
+}
+
 /// Yjs does not tell when it has saved, but a transaction begins after those before it.
 async fn until_saved(player: &Player) -> Result<()> {
     until_page(player, "!document.querySelector('[aria-busy=true]')").await?;
@@ -361,6 +428,8 @@ fn print_beside(sides: [&Side; 3]) {
             row("a tick on the other page", |side| &side.lists[1].work[1]),
             row("the opening, from the page's start", |side| &side.from_page_start),
             row("the opening, from the code's start", |side| &side.from_code_start),
+            row("a returning visitor sends, in bytes", |side| &side.traffic[..1]),
+            row("a returning visitor gets, in bytes", |side| &side.traffic[1..]),
         ],
     );
 }
@@ -391,6 +460,7 @@ fn print(sides: [&Side; 3], bytes_of_return: f64) {
     rows.extend(tick("a tick with all that follows", |list| &list.work[0]));
     rows.extend(tick("a tick on the other page", |list| &list.work[1]));
     let [short, long] = sides[0].lists.each_ref().map(|list| median(&list.from_server));
+    let [sent, got] = sides[0].traffic;
     rows.extend([
         row("10,000 stored rows, from the page's start, in ms", &|it| median(&it.from_page_start)),
         row("10,000 stored rows, from the code's start, in ms", &|it| median(&it.from_code_start)),
@@ -404,6 +474,8 @@ fn print(sides: [&Side; 3], bytes_of_return: f64) {
             null
         ]),
         row("20 rows that are left of 100,000, in bytes", &|side| side.bytes_after_churn),
+        json!(["a visitor who ticks a row sends, in bytes", sent, null, null, null, null]),
+        json!(["that visitor gets, in bytes", got, null, null, null, null]),
         json!(["a peer returns with one tick, in bytes", null, null, bytes_of_return, null, null]),
     ]);
     print_table(
