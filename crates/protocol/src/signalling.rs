@@ -24,6 +24,9 @@ pub const CODE_PREFIX: &str = "seesaw-code-";
 /// whether this one is right or wrong. It then closes the socket.
 pub const TOO_MANY_CODES: &str = "Too many codes were tried from this address";
 
+/// The header in which our server's response to `/{key}/id` names its time, in milliseconds since 1970.
+pub const TIME_HEADER: &str = "seesaw-time";
+
 /// A message's kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING-KEBAB-CASE")]

@@ -189,6 +189,11 @@ impl Clock {
         self.samples.len()
     }
 
+    /// When the ping of the newest sample was sent.
+    pub(crate) fn sampled_at(&self) -> Option<Instant> {
+        self.samples.last().map(|sample| sample.sent)
+    }
+
     /// The room's time at the `local` time of this page.
     #[must_use]
     pub fn shared(&self, local: Instant) -> RoomTime {

@@ -9,7 +9,8 @@
 // | file | owns |
 // | --- | --- |
 // | `value.rs` | the state, its encoding and its size |
-// | `logical_clock.rs` | the application's clock |
+// | `time.rs` | the application's time |
+// | `stamps.rs` | the stamps that order an application's writes |
 // | `keeping.rs` | storing the state on the device and on the server |
 // | `stream.rs` | replicating the state over one link, in parts |
 // | `directory.rs` | the `RoomState`, and which members it forgets |
@@ -28,16 +29,17 @@ mod error;
 mod frame;
 mod keeping;
 pub mod limits;
-mod logical_clock;
 mod pace;
 mod people;
 mod presence;
 mod roster;
 mod session;
+mod stamps;
 mod start;
 mod stream;
 #[cfg(test)]
 mod tests;
+mod time;
 mod value;
 
 use alloc::collections::VecDeque;
@@ -67,7 +69,6 @@ use keeping::Keeping;
 pub use keeping::Kept;
 #[doc(hidden)]
 pub use keeping::{Keep, Store, StoreRequest, Upload};
-use logical_clock::{Audience, LogicalClock};
 use people::People;
 #[doc(hidden)]
 pub use presence::EncodedPresence;
@@ -76,10 +77,15 @@ use roster::Roster;
 #[doc(hidden)]
 pub use session::Draft;
 pub use session::IntoDelta;
+use stamps::Stamps;
 pub use start::Origin;
 #[doc(hidden)]
 pub use start::{Setup, is_readable};
 use stream::Stream;
+#[doc(hidden)]
+pub use time::ServerTime;
+use time::Time;
+use time::agreement::Agreement;
 use value::Author;
 #[doc(hidden)]
 pub use value::{Direction, Edit, Edited, Plain, Value};
@@ -108,7 +114,8 @@ pub struct Shared<T, M = (), V = Plain<T>> {
     people: People,
     /// Never `Missing`: `Session::origin` derives that from the page's role and the stores' responses.
     origin: Origin,
-    logical_clock: LogicalClock,
+    time: Time,
+    stamps: Stamps,
     keeping: Keeping<T>,
     errors: ErrorQueue,
     links: LiteMap<LinkId, LinkReplication<T>>,
@@ -122,6 +129,7 @@ pub struct Shared<T, M = (), V = Plain<T>> {
 struct LinkReplication<T> {
     roster: Roster,
     stream: Stream<T>,
+    time: Agreement,
     ephemeral: Queue,
     /// The mapping from members to persons that the peer was last sent.
     sent_people: People,
@@ -201,22 +209,6 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         Ok(())
     }
 
-    /// Tells peers the reading of the application's clock. Readings travel only with deltas, so it sends an empty one.
-    fn announce_clock(&mut self, audience: Audience, from: Source) {
-        match (audience, from) {
-            (Audience::Others, _) => {
-                self.is_unsaved = true;
-                self.queue_for_links(&T::default(), from);
-            }
-            (Audience::Sender, Source::Link(id)) => {
-                if let Some(link) = self.links.get_mut(&id) {
-                    link.stream.queue(&T::default());
-                }
-            }
-            (Audience::Sender | Audience::Nobody, _) => {}
-        }
-    }
-
     /// Queues an ephemeral message for the host, or as the host for all guests but its sender.
     fn queue_ephemeral(&mut self, room: &Room, message: &Ephemeral<'_>, from: Option<LinkId>) {
         for (&id, link) in self.links.iter_mut() {
@@ -242,10 +234,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             Frame::Subscribe { hash } => link.stream.receive_subscription(hash),
             Frame::Acknowledge => link.stream.receive_acknowledgement(),
             Frame::Part { bytes } => self.receive_part(room, id, bytes, false),
-            Frame::LastPart { reading, bytes } => {
-                let is_host = room.role().host_link() == Some(id);
-                let audience = self.logical_clock.observe(room.view().now, reading, is_host);
-                self.announce_clock(audience, Source::Link(id));
+            Frame::LastPart { stamp, bytes } => {
+                self.stamps.observe(stamp);
                 self.receive_part(room, id, bytes, true)
             }
             Frame::People(_) if !link.stream.is_subscribed_to_peer() => {
@@ -257,6 +247,16 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             Frame::Presence(updates) => self.presence.receive(id, &updates, room.outbox()),
             Frame::AcknowledgePresence { bytes } => {
                 self.presence.receive_acknowledgement(id, bytes);
+                Ok(())
+            }
+            Frame::Time(announcement) => {
+                link.time.receive_announcement(room.view().now, announcement);
+                Ok(())
+            }
+            // The page may have stopped hosting since its announcement.
+            Frame::Objection(_) if room.role().relation_to(id) != Relation::Guest => Ok(()),
+            Frame::Objection(objection) => {
+                link.time.receive_objection(room.view().now, objection, &mut self.time);
                 Ok(())
             }
             Frame::Unknown => Ok(()),
@@ -355,6 +355,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
     fn flush(&mut self, room: &mut Room) {
         let (view, out) = room.split();
         for (&id, link) in self.links.iter_mut() {
+            link.time.advance(id, &mut self.time, &view, out);
             link.stream.open(id, &mut self.value, &view, out);
         }
         self.flush_rosters(room);
@@ -365,7 +366,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             out.mark_unsaved();
         }
 
-        let reading = self.logical_clock.reading(view.now);
+        let stamp = self.stamps.highest();
 
         let people = self.people.to_announce(&self.directory, &view);
         for (&id, link) in self.links.iter_mut() {
@@ -374,12 +375,12 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             if link.stream.is_subscribed_to_peer() && !waits {
                 people.send_if_changed(&mut link.sent_people, id, out);
             }
-            link.stream.flush(id, reading, &view, out);
+            link.stream.flush(id, stamp, &view, out);
             link.ephemeral.flush(id, &view, out);
         }
         self.presence.flush(&view, out);
 
-        self.keeping.advance(view.now, self.logical_clock.changed_at(), &self.value, out);
+        self.keeping.advance(view.now, stamp, &self.value, out);
     }
 }
 
@@ -427,6 +428,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
                 let link = LinkReplication {
                     roster: Roster::new(&self.directory, room.view().now),
                     stream: Stream::default(),
+                    time: Agreement::default(),
                     ephemeral: Queue::default(),
                     sent_people: People::default(),
                 };
@@ -465,12 +467,11 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
             }
             Change::Leaving(id) => {
                 if let Some(link) = self.links.get_mut(&id) {
-                    let (view, out) = room.split();
-                    link.stream.flush_at_once(id, self.logical_clock.reading(view.now), out);
+                    link.stream.flush_at_once(id, self.stamps.highest(), room.outbox());
                 }
             }
             Change::Stopping => {
-                self.keeping.flush_unconfirmed(self.logical_clock.changed_at(), &self.value);
+                self.keeping.flush_unconfirmed(self.stamps.highest(), &self.value);
             }
             _ => {}
         }
@@ -488,10 +489,10 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
         }
     }
 
-    fn save(&mut self, now: Instant) -> (RoomDelta, Vec<u8>) {
+    fn save(&mut self, _: Instant) -> (RoomDelta, Vec<u8>) {
         // A state that the device's store holds need not be in the saved session too.
         let is_on_device = self.keeping.is_on_device();
-        let mut data = frame::encode(&self.logical_clock.reading(now));
+        let mut data = frame::encode(&self.stamps.highest());
         if !is_on_device {
             data.extend_from_slice(&self.value.encoded());
         }

@@ -18,6 +18,7 @@ mod person;
 mod presence;
 mod provider;
 mod saves;
+mod server_time;
 mod storage_failure;
 mod tab;
 #[cfg(test)]

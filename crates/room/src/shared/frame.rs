@@ -8,11 +8,12 @@ use alloc::vec::Vec;
 
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::{Channel, DecodeError};
+use seesaw_protocol::time::RoomTime;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::logical_clock::Reading;
 use super::presence::Update;
+use super::time::agreement::{Announcement, Objection};
 use super::{Error, limits};
 use crate::input::LinkId;
 use crate::outbox::Outbox;
@@ -33,9 +34,9 @@ pub(super) enum Frame<'a> {
     /// The sender has got another [`PART_BYTES`](super::limits::PART_BYTES).
     Acknowledge,
     Ephemeral(Vec<Ephemeral<'a>>),
-    /// The last bytes of a delta, with the sender's clock.
+    /// The last bytes of a delta, with the sender's highest [stamp](super::stamps).
     LastPart {
-        reading: Reading,
+        stamp: RoomTime,
         #[serde(with = "serde_bytes")]
         bytes: &'a [u8],
     },
@@ -49,6 +50,10 @@ pub(super) enum Frame<'a> {
     AcknowledgePresence {
         bytes: usize,
     },
+    /// A host's time.
+    Time(Announcement),
+    /// A guest can't follow its host's time.
+    Objection(Objection),
     /// A kind of frame that a later version has added. It is never sent.
     #[serde(other)]
     Unknown,
@@ -107,17 +112,13 @@ pub(super) fn encode_message<M: Serialize + DeserializeOwned>(value: &M) -> Resu
 
 #[cfg(test)]
 mod tests {
-    use seesaw_protocol::time::RoomTime;
-
     use super::*;
-    use crate::shared::logical_clock::LastChange;
 
     #[test]
     fn the_frames_keep_their_bytes() {
         let ephemeral = Ephemeral { sender: PlayerId::from_random(1), bytes: &[9] };
         let sender = encode(&ephemeral.sender);
-        let last_change = LastChange { time: RoomTime::from_micros(3), has_run_since: true };
-        let reading = Reading { source: 9, time: RoomTime::from_micros(5), last_change };
+        let stamp = RoomTime::from_micros(5);
 
         for (frame, bytes) in [
             (Frame::Subscribe { hash: 300 }, &[0, 0xac, 2][..]),
@@ -129,7 +130,7 @@ mod tests {
                 &[&[7, 1], &sender[..], &[1, 1, 9]].concat(),
             ),
             (Frame::AcknowledgePresence { bytes: 5 }, &[8, 5]),
-            (Frame::LastPart { reading, bytes: &[7] }, &[4, 9, 5, 3, 1, 1, 7]),
+            (Frame::LastPart { stamp, bytes: &[7] }, &[4, 5, 1, 7]),
             (
                 Frame::People([(ephemeral.sender, ephemeral.sender)].into()),
                 &[&[5, 1], &sender[..], &sender].concat(),

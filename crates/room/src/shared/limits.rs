@@ -51,13 +51,20 @@ pub(super) const MAX_BURST: Duration = Duration::from_millis(250);
 /// would meanwhile pile up in its browser. A healthy peer is heard every second.
 pub(super) const QUIET_PERIOD: Duration = Duration::from_millis(1_500);
 
-/// A page tells its peers at once when the application's clock has jumped by more than this. Smaller steps travel with
-/// the next change.
-pub(super) const MAX_UNANNOUNCED_CLOCK_JUMP: Duration = Duration::from_millis(100);
+/// A host tells its guests when its time has moved by more than this. Connected pages are to agree within 100 ms.
+pub(super) const MAX_UNANNOUNCED_CLOCK_JUMP: Duration = Duration::from_millis(10);
 
-/// When a page follows a clock that is behind its own by at most this, its timestamps wait instead of going back. A
-/// correct clock seems behind by the delay of the network.
+/// How often a guest tells its host that it can't follow the host's time.
+pub(super) const OBJECTION_INTERVAL: Duration = Duration::from_secs(1);
+
+/// When a page's time is put back by at most this, its readings wait instead of going back.
 pub(super) const MAX_CLOCK_PAUSE: Duration = Duration::from_secs(1);
+
+/// The margin of a measurement of the time, for browsers that round their clock and for the nodes of a cluster.
+pub(super) const CLOCK_ROUNDING: Duration = Duration::from_millis(25);
+
+/// Two clocks drift apart by at most the elapsed time divided by this number, which is 200 ppm.
+pub(super) const DRIFT_DIVISOR: u32 = 5_000;
 
 /// If the wall clock gains more than this on the page's own clock between two inputs, the device has slept. Browsers
 /// round both clocks by up to a tenth of a second.

@@ -12,7 +12,7 @@ use seesaw_protocol::time::Instant;
 use super::error::Error;
 use super::frame::{self, Ephemeral};
 use super::keeping::{Kept, Store, StoreRequest, StoreUpdate};
-use super::logical_clock::Audience;
+use super::time::{Basis, ServerTime};
 use super::value::{Author, Direction, Edit, State, Value};
 use super::{EncodedPresence, EphemeralMessage, Origin, Shared, Source, limits};
 use crate::session::Session;
@@ -114,14 +114,19 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         self.application().version
     }
 
-    /// Reads the clock that all connected pages share, for a deadline or for the timestamp of a write. Each reading is
-    /// above every reading that went into a change which this page has made or merged.
-    ///
-    /// When two pages meet, both go on with the clock that has timed the later change, or else with the host's. Only
-    /// then can a page's readings go back.
+    /// The time since 1970, for a deadline. It is the server's if the shell has measured that, and otherwise the host's.
+    /// Readings go back only when a wrong clock is corrected.
     #[must_use]
     pub fn now(&self, now: Instant) -> Duration {
-        Duration::from_micros(self.application().logical_clock.read(now).as_micros())
+        Duration::from_micros(self.application().time.read(now).as_micros())
+    }
+
+    /// A stamp for a write to a last-writer-wins register. It is above every stamp in the changes that this page has made
+    /// or merged, and so may be far ahead of [the time](Self::now).
+    #[must_use]
+    pub fn stamp(&self, now: Instant) -> Duration {
+        let Shared { time, stamps, .. } = self.application();
+        Duration::from_micros(stamps.next(time.at(now)).as_micros())
     }
 
     /// Sends a message to all other pages that are connected now. It may be lost, or overtake another.
@@ -266,17 +271,34 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     }
 
     /// Sets the wall clock, in milliseconds since 1970. Unlike `now`, that clock keeps running while the device sleeps.
-    pub fn set_wall_clock(&mut self, now: Instant, wall_ms: u64) {
+    /// Returns whether it has jumped, in which case the shell should measure the server's time again.
+    pub fn set_wall_clock(&mut self, now: Instant, wall_ms: u64) -> bool {
         let shared = self.shared_mut();
         let (measured_at, measured_ms) = shared.wall_clock;
         shared.wall_clock = (now, wall_ms);
 
-        let elapsed = Duration::from_millis(wall_ms.saturating_sub(measured_ms));
-        let gap = elapsed.saturating_sub(now.saturating_since(measured_at));
+        let wall_time = Duration::from_millis(wall_ms);
+        let expected = Duration::from_millis(measured_ms) + now.saturating_since(measured_at);
+        let gap = wall_time.saturating_sub(expected);
         if gap > limits::MIN_SLEEP {
-            shared.logical_clock.skip(now, gap);
-            shared.announce_clock(Audience::Others, Source::Tab);
+            shared.time.skip(now, gap);
         }
+        wall_time.abs_diff(expected) > limits::MIN_SLEEP
+    }
+
+    /// Handles a server's answer to a request for its time. Call [`set_wall_clock`](Self::set_wall_clock) first.
+    pub fn handle_server_time(&mut self, now: Instant, answer: ServerTime) {
+        self.act(now, |shared, _| shared.time.measure(now, answer));
+    }
+
+    /// How far the measured time is ahead of the wall clock, for [`Setup::time_offset_ms`](super::Setup::time_offset_ms).
+    #[must_use]
+    pub fn time_offset_ms(&self) -> Option<i64> {
+        let Shared { time, wall_clock: (now, wall_ms), .. } = self.application();
+        if time.basis() != Basis::Measured {
+            return None;
+        }
+        (time.at(*now).as_micros() / 1_000).checked_signed_diff(*wall_ms)
     }
 
     /// Lends the state out, so that the application's code can read the session during an edit. Nothing may change
@@ -310,7 +332,6 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         // The state must come back even if the edit has failed.
         self.shared_mut().value = draft.value;
         if let Some(delta) = delta? {
-            self.shared_mut().logical_clock.record_own_change();
             self.act(now, |shared, _| shared.propagate(now, &delta, Source::Tab));
         }
         Ok(())
@@ -356,8 +377,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
             }
 
             let from = Source::Store(store);
-            let audience = shared.logical_clock.record_stored_change(now, timestamp);
-            shared.announce_clock(audience, from);
+            shared.stamps.observe(timestamp);
             let Some(delta) = delta else { return };
             if let Err(error) = shared.merge_incoming(now, &delta, bytes, from) {
                 shared.keeping.mark_unreadable(store);
@@ -375,7 +395,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     /// then discard the page without warning.
     pub fn store_at_once(&mut self, now: Instant) {
         self.act(now, |shared, _| {
-            shared.keeping.flush_unconfirmed(shared.logical_clock.changed_at(), &shared.value);
+            shared.keeping.flush_unconfirmed(shared.stamps.highest(), &shared.value);
         });
     }
 

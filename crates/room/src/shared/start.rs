@@ -4,7 +4,6 @@ use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::string::ToString;
 use alloc::vec::Vec;
-use core::time::Duration;
 
 use litemap::LiteMap;
 use seesaw_proof::hash::{Purpose, hash, truncated};
@@ -16,13 +15,13 @@ use seesaw_protocol::time::{Instant, RoomTime};
 use super::directory::Directory;
 use super::error::{Error, ErrorQueue};
 use super::keeping::{Keep, Keeping};
-use super::logical_clock::{LogicalClock, Reading};
 use super::people::People;
 use super::presence::Presence;
+use super::stamps::Stamps;
+use super::time::Time;
 use super::value::{Author, State, Value};
 use super::{EphemeralMessage, Shared, Source, frame};
 use crate::config::{Config, Opening};
-use crate::limits::FIRST_TIME;
 use crate::persistence::Saved;
 use crate::session::Session;
 
@@ -49,6 +48,8 @@ pub struct Setup {
     pub loaded_ms: u64,
     /// The wall clock when the session starts, in milliseconds since 1970.
     pub now_ms: u64,
+    /// The [`Session::time_offset_ms`] of an earlier page on this device.
+    pub time_offset_ms: Option<i64>,
     /// Whether this member has created the room on an earlier day.
     pub was_creator: bool,
     /// Where the room is kept.
@@ -73,9 +74,8 @@ pub fn is_readable<T: State>(saved: &[u8], room: RoomId) -> bool {
 
 /// What a saved session has for a page of its room, whoever its player was.
 struct Restored<T> {
-    /// The application's clock at the time of the save. Formats 14 and 15 have no clock that can be continued.
-    time: Option<RoomTime>,
-    changed_at: RoomTime,
+    /// An upper bound of the stamps in the state.
+    stamp: RoomTime,
     /// Absent if it was left to the device's store.
     state: Option<T>,
 }
@@ -84,14 +84,18 @@ struct Restored<T> {
 fn decode_saved<T: State>(bytes: &[u8], room: RoomId) -> Option<Restored<T>> {
     let (_, player) = Saved::room_and_player(bytes)?;
     let Saved { format, now, data, .. } = Saved::decode(bytes, room, player)?;
-    let (time, changed_at, state) = if format <= 15 {
-        (None, now, &data[..])
-    } else {
-        let (reading, state) = postcard::take_from_bytes::<Reading>(&data).ok()?;
-        (Some(reading.time), reading.last_change.time, state)
+    let (stamp, state) = match format {
+        ..=15 => (now, &data[..]),
+        16 => {
+            // The name of a clock, its time, the time of the last change, and whether the clock had run since.
+            let ((_, _, stamp, _), state) =
+                postcard::take_from_bytes::<(u16, RoomTime, RoomTime, bool)>(&data).ok()?;
+            (stamp, state)
+        }
+        _ => postcard::take_from_bytes(&data).ok()?,
     };
     let state = if state.is_empty() { None } else { Some(frame::decode(state).ok()?) };
-    Some(Restored { time, changed_at, state })
+    Some(Restored { stamp, state })
 }
 
 impl<T: State, M: EphemeralMessage> Session<Shared<T, M>> {
@@ -140,9 +144,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         // A session of another room is ignored, while an unreadable one is reported.
         let is_other_room = saved_for.is_some_and(|(saved_room, _)| saved_room != room_id);
         let saved = if is_other_room { None } else { config.saved.as_ref() };
-        // The tab's own session comes last, because its clock is the one to continue.
         for bytes in setup.also_saved.iter().chain(saved).filter(|bytes| !bytes.is_empty()) {
-            if let Err(error) = shared.restore(now, bytes, room_id, config.saved_age) {
+            if let Err(error) = shared.restore(now, bytes, room_id) {
                 shared.errors.report(error);
             }
         }
@@ -173,9 +176,6 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
 impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
     fn new(config: &Config, setup: &Setup, now: Instant) -> Self {
         let writer = writer_id(config);
-        let wall_time = RoomTime::default() + Duration::from_millis(setup.now_ms);
-        let digest = hash(Purpose::Nonce, &[b"clock", &writer.to_be_bytes()]);
-        let clock_source = u16::from_be_bytes(truncated(digest));
         Self {
             directory: Directory::default(),
             value: V::default(),
@@ -191,7 +191,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
                 (Opening::Join, _) if setup.was_creator => Origin::Found,
                 (Opening::Join, _) => Origin::Searching,
             },
-            logical_clock: LogicalClock::new(now, wall_time.max(FIRST_TIME), clock_source),
+            time: Time::new(now, setup.now_ms, setup.time_offset_ms),
+            stamps: Stamps::default(),
             keeping: Keeping::new::<V>(setup.keep.clone(), &config.secret, now),
             errors: ErrorQueue::default(),
             links: LiteMap::new(),
@@ -200,21 +201,10 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         }
     }
 
-    /// Merges the state of a session that was saved `age` ago, and lets the application's clock continue from it.
-    fn restore(
-        &mut self,
-        now: Instant,
-        saved: &[u8],
-        room: RoomId,
-        age: Duration,
-    ) -> Result<(), Error> {
-        let Restored { time, changed_at, state } =
-            decode_saved(saved, room).ok_or(Error::Unreadable)?;
-        // There are no links yet, so nobody has to be told.
-        self.logical_clock.record_stored_change(now, changed_at);
-        if let Some(time) = time {
-            self.logical_clock.resume(now, time + age);
-        }
+    /// Merges the state of a saved session.
+    fn restore(&mut self, now: Instant, saved: &[u8], room: RoomId) -> Result<(), Error> {
+        let Restored { stamp, state } = decode_saved(saved, room).ok_or(Error::Unreadable)?;
+        self.stamps.observe(stamp);
         let Some(state) = state else { return Ok(()) };
         self.merge_incoming(now, &state, saved.len(), Source::Tab)
     }

@@ -12,9 +12,10 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem::take;
 
+use seesaw_protocol::time::RoomTime;
+
 use super::frame::{self, Frame};
 use super::limits::{MERGED_BYTES, PART_BYTES, STATE_INTERVAL, WINDOW_BYTES};
-use super::logical_clock::Reading;
 use super::pace::{self, Pacer};
 use super::value::{State, Value};
 use crate::input::LinkId;
@@ -103,7 +104,7 @@ impl<T: State> Stream<T> {
     pub(super) fn flush(
         &mut self,
         link: LinkId,
-        reading: Reading,
+        stamp: RoomTime,
         view: &View<'_>,
         out: &mut Outbox,
     ) {
@@ -111,14 +112,14 @@ impl<T: State> Stream<T> {
             if !self.pacer.try_acquire(link, pace::interval(STATE_INTERVAL, view), view, out) {
                 break;
             }
-            self.send_part(link, reading, out);
+            self.send_part(link, stamp, out);
         }
     }
 
     /// Sends as much as the flow-control window allows. It ignores the rate limit, because the link is about to close.
-    pub(super) fn flush_at_once(&mut self, link: LinkId, reading: Reading, out: &mut Outbox) {
+    pub(super) fn flush_at_once(&mut self, link: LinkId, stamp: RoomTime, out: &mut Outbox) {
         while self.can_send() {
-            self.send_part(link, reading, out);
+            self.send_part(link, stamp, out);
         }
     }
 
@@ -130,8 +131,8 @@ impl<T: State> Stream<T> {
     }
 
     /// Sends the next part of the delta in progress, or else the first part of the unsent delta. The last part carries
-    /// the `reading` of the application's clock.
-    fn send_part(&mut self, link: LinkId, reading: Reading, out: &mut Outbox) {
+    /// this page's highest `stamp`.
+    fn send_part(&mut self, link: LinkId, stamp: RoomTime, out: &mut Outbox) {
         let (payload, start) = match self.sending.take() {
             Some(in_progress) => in_progress,
             None => {
@@ -144,7 +145,7 @@ impl<T: State> Stream<T> {
         let is_last = end == payload.len();
         let bytes = &payload[start..end];
         if is_last {
-            Frame::LastPart { reading, bytes }.send(link, out);
+            Frame::LastPart { stamp, bytes }.send(link, out);
         } else {
             Frame::Part { bytes }.send(link, out);
         }

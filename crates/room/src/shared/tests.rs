@@ -3,7 +3,6 @@
 mod backups;
 mod keeping;
 mod links;
-mod logical_clock;
 mod people;
 mod pieces;
 mod presence;
@@ -15,6 +14,7 @@ mod roster;
 mod saves;
 mod status;
 mod stores;
+mod time;
 mod uploads;
 mod versions;
 mod years;
@@ -31,7 +31,6 @@ use seesaw_protocol::time::{Instant, RoomTime};
 use serde::Deserialize;
 
 use super::limits::{MERGED_BYTES, MESSAGE_BYTES, PART_BYTES, STATE_BYTES, WINDOW_BYTES};
-use super::logical_clock::Reading;
 use super::*;
 use crate::testing::{self, MICRO, SECOND, Subject, config, hello, player, replica, term};
 use crate::{Command, Config, Connection, Event, Input, Opening, Session};
@@ -95,7 +94,7 @@ fn data_in(message: &[u8]) -> Option<&'static [u8]> {
 
 fn part(is_last: bool, bytes: &[u8]) -> Frame<'_> {
     if is_last {
-        Frame::LastPart { reading: Reading::default(), bytes }
+        Frame::LastPart { stamp: RoomTime::default(), bytes }
     } else {
         Frame::Part { bytes }
     }
@@ -296,9 +295,9 @@ fn a_peer_that_breaks_the_rules_loses_its_link_and_changes_nothing() {
     let endless = Frame::Part { bytes: &[0; PART_BYTES] };
 
     for (frame, times) in [
-        (Frame::LastPart { reading: Reading::default(), bytes: &[0xff; 3] }, 1),
+        (Frame::LastPart { stamp: RoomTime::default(), bytes: &[0xff; 3] }, 1),
         (endless, MERGED_BYTES / PART_BYTES + 1),
-        (Frame::LastPart { reading: Reading::default(), bytes: &[0, 0] }, 2_000),
+        (Frame::LastPart { stamp: RoomTime::default(), bytes: &[0, 0] }, 2_000),
         (Frame::Subscribe { hash: 0 }, 1),
         (Frame::Acknowledge, 1),
         (ephemeral(&[1, 0xff], 1), 1),
@@ -328,7 +327,7 @@ fn a_peer_that_breaks_the_rules_loses_its_link_and_changes_nothing() {
 #[test]
 fn a_frame_on_the_wrong_channel_is_refused() {
     let mut script = Script::room_of(2);
-    let part = Frame::LastPart { reading: Reading::default(), bytes: &frame::encode(&count(1, 1)) };
+    let part = Frame::LastPart { stamp: RoomTime::default(), bytes: &frame::encode(&count(1, 1)) };
     let bytes = data(&frame::encode(&part));
     script.input(Input::Received { link: script.link(1), channel: Channel::Live, bytes });
     assert_eq!(script.refusals(), [RefusalReason::OutOfPlace]);

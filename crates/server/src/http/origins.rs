@@ -11,9 +11,10 @@ use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::Request;
-use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
 use axum::middleware::{self, Next};
 use axum::response::Response;
+use seesaw_protocol::signalling::TIME_HEADER;
 use tower_http::cors::{AllowHeaders, AllowOrigin, CorsLayer};
 use url::Url;
 
@@ -84,7 +85,7 @@ impl AllowedOrigins {
             })
             .allow_headers(AllowHeaders::mirror_request())
             .allow_methods([Method::GET, Method::HEAD, Method::POST])
-            .expose_headers([header::RETRY_AFTER]);
+            .expose_headers([header::RETRY_AFTER, HeaderName::from_static(TIME_HEADER)]);
         if self.0.is_none() {
             return routes.layer(cors);
         }

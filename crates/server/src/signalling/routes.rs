@@ -2,7 +2,7 @@
 //! them.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use axum::extract::{Path, RawQuery, Request, State};
 use axum::http::{StatusCode, header};
@@ -10,6 +10,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use axum::{Extension, Router};
 use broker::{ConnectParams, Source};
+use seesaw_protocol::signalling::TIME_HEADER;
 use tokio_util::task::TaskTracker;
 use uuid::Uuid;
 
@@ -91,9 +92,10 @@ fn connect_params(query: &str) -> ConnectParams {
     ConnectParams { key: parameter("key"), id: parameter("id"), token: parameter("token"), lease }
 }
 
-/// A random, unused id. `PeerJS` requests one for users who did not choose an id.
+/// A random, unused id. `PeerJS` requests one for users who did not choose an id. A room's page reads the time here.
 async fn new_id(Path(_key): Path<String>) -> impl IntoResponse {
-    ([(header::CACHE_CONTROL, "no-store")], Uuid::new_v4().to_string())
+    let time_ms = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_millis().to_string();
+    ([(header::CACHE_CONTROL, "no-store")], [(TIME_HEADER, time_ms)], Uuid::new_v4().to_string())
 }
 
 /// The registered ids as a JSON list, if the configuration allows it.

@@ -96,7 +96,7 @@ async fn pages_of_other_sites_learn_how_long_they_have_to_wait() {
     let refused = refused.await;
     assert!(refused.header("retry-after").is_some());
     assert_eq!(refused.header("access-control-allow-origin"), Some(origin.1));
-    assert_eq!(refused.header("access-control-expose-headers"), Some("retry-after"));
+    assert_eq!(refused.header("access-control-expose-headers"), Some("retry-after,seesaw-time"));
     // Browsers ask before some requests, and send none after any other answer.
     let ask = [origin, ("Access-Control-Request-Method", "POST")];
     assert_eq!(request(server.address, "OPTIONS", "/peerjs/id", &ask).await.status, 200);

@@ -289,6 +289,18 @@ async fn a_client_that_asks_for_a_lease_loses_its_id_at_its_end() {
 }
 
 #[tokio::test]
+async fn the_route_of_new_ids_names_the_time_in_milliseconds() {
+    let server = start();
+    let now_ms = || std::time::UNIX_EPOCH.elapsed().unwrap().as_millis();
+
+    let before = now_ms();
+    let response = request(server.address, "HEAD", "/peerjs/id?ts=1", &[]).await;
+
+    let time_ms = response.header("seesaw-time").unwrap().parse().unwrap();
+    assert!((before..=now_ms()).contains(&time_ms));
+}
+
+#[tokio::test]
 async fn new_ids_are_unique_and_available_to_any_origin() {
     let server = start();
     let first = server.get("/peerjs/id?ts=1", &[("Origin", "https://example.org")]).await;

@@ -35,6 +35,7 @@ pub(super) trait Access<T> {
     fn person(&self) -> PlayerId;
     fn me(&self) -> Replica;
     fn now(&self) -> Duration;
+    fn stamp(&self) -> Duration;
     fn key(&self) -> RoomKey;
     fn name_of(&self, member: PlayerId) -> Option<AttrValue>;
     fn set_name(&self, name: Name);
@@ -187,15 +188,21 @@ impl<T> RoomHandle<T> {
         self.0.me()
     }
 
-    /// The time since 1970 by the clock that all connected pages share, for a deadline or for the timestamp of a write.
-    /// Each reading is above every reading that went into a change which this page has made or merged.
+    /// The time since 1970 by the server's clock, for a deadline. Connected pages agree on it within 100 ms.
     ///
-    /// The clock starts at the device's time. When two pages meet, both go on with the clock that has timed the later
-    /// change, or else with the host's. So a page that joins with a wrong clock moves no deadline, while its own
-    /// readings can go back.
+    /// A page measures that time whenever it reaches the server, and remembers how far its device is off. Until its first
+    /// measurement, it takes its host's time, or alone its device's. Readings go back only when a wrong clock is corrected.
     #[must_use]
     pub fn now(&self) -> Duration {
         self.0.now()
+    }
+
+    /// A stamp for a write to your own CRDT, such as an `LwwRegister`. It is above every stamp in the changes that this
+    /// page has made or merged, so the write wins over them. It is [the time](Self::now), unless a device with a wrong
+    /// clock has stamped a write.
+    #[must_use]
+    pub fn stamp(&self) -> Duration {
+        self.0.stamp()
     }
 
     /// The room's key. Whoever has it can join.

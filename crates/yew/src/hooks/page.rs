@@ -30,6 +30,7 @@ use super::listeners::Listeners;
 use super::members::{Member, members_of};
 use super::presence::Watchers;
 use super::saves::{self, Slot};
+use super::server_time;
 use super::tab::{self, RoomOptions, SessionInputs};
 use super::warnings::Warnings;
 use crate::shell::alarm::Alarm;
@@ -174,6 +175,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         let setup = Setup {
             loaded_ms: clock::loaded_millis(),
             now_ms: clock::wall_millis(),
+            time_offset_ms: server_time::remembered_offset_ms(),
             was_creator: record.as_ref().is_some_and(|record| record.is_creator),
             keep,
             also_saved: saved_sessions.others,
@@ -302,7 +304,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
                     self.upload_other_rooms();
                 }
                 self.act(|session| {
-                    session.set_wall_clock(clock::now(), clock::wall_millis());
+                    self.update_wall_clock(session);
                     session.handle_response(clock::now(), store, response);
                 });
                 // The provider renders nothing while the kept state is loading. This response may have ended the
@@ -392,15 +394,15 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         }
     }
 
-    /// Passes one input to the engine. If the server has become reachable again, also synchronises the kept room with
-    /// it.
+    /// Passes one input to the engine. If the server has become reachable again, also synchronises the kept room and
+    /// the time with it.
     fn handle_input(&self, engine: &mut Engine<Session<V, M>>, incoming: Incoming) {
         if matches!(incoming, Incoming::Input(Input::Tick)) {
             self.alarm.borrow_mut().rang();
         }
         self.platform.borrow_mut().before_input(&incoming);
+        self.update_wall_clock(engine.session_mut());
         let now = clock::now();
-        engine.session_mut().set_wall_clock(now, clock::wall_millis());
         engine.handle_input(now, incoming);
 
         // The browser fires no `online` event after a gap in mobile reception, so watch the signalling socket instead.
@@ -409,7 +411,30 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         if is_server_reachable && !was_server_reachable {
             self.with_adapter(|adapter| adapter.shorten_request_timeout());
             engine.act(now, |session| session.look_at(now, Store::Server));
+            self.measure_time();
         }
+    }
+
+    /// Only the server can tell whether a wall clock that has jumped was set, or has counted a sleep.
+    fn update_wall_clock(&self, session: &mut Session<V, M>) {
+        let has_jumped = session.set_wall_clock(clock::now(), clock::wall_millis());
+        if has_jumped && self.is_server_reachable.get() {
+            self.measure_time();
+        }
+    }
+
+    fn measure_time(&self) {
+        let on_answer = weak_handler(&self.this, |page, answer| {
+            let offset_ms = page.act(|session| {
+                page.update_wall_clock(session);
+                session.handle_server_time(clock::now(), answer);
+                session.time_offset_ms()
+            });
+            if let Some(offset_ms) = offset_ms {
+                server_time::remember_offset(offset_ms);
+            }
+        });
+        web::spawn(server_time::measure(move |answer| on_answer(answer)));
     }
 
     fn is_server_reachable(engine: &Engine<Session<V, M>>) -> bool {

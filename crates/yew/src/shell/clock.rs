@@ -83,7 +83,7 @@ pub fn millis_until(then: Instant, now: Instant) -> u32 {
     clippy::cast_sign_loss,
     reason = "a float becomes an integer; the cast saturates, and not-a-number becomes zero"
 )]
-fn from_millis(millis: f64) -> Instant {
+pub(crate) fn from_millis(millis: f64) -> Instant {
     Instant::from_micros((millis * 1_000.0) as u64)
 }
 

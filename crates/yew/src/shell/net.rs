@@ -27,7 +27,7 @@ use link::{ClosingLink, Connection, Link};
 pub use offer::prepare as prepare_offer;
 pub use socket::Socket;
 #[cfg(feature = "hooks")]
-pub(crate) use socket::signalling_server;
+pub(crate) use socket::server_route;
 
 /// The function that takes each [`Input`] of the network, as it happens.
 pub type Sink = Rc<dyn Fn(Input)>;

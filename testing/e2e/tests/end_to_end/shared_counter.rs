@@ -80,6 +80,39 @@ fn a_duplicated_tab_is_another_member_and_a_damaged_address_makes_no_room() -> R
     })
 }
 
+/// The page is on a static host, and its signalling server on another origin.
+#[test]
+fn a_page_with_a_wrong_clock_measures_the_time_at_our_server_or_else_by_the_date() -> Result<()> {
+    run_test(async |testbed| {
+        let server = testbed.server().address();
+        let site = testbed.keep(StaticSite::serve(&example::dist()?).await?);
+        let year_ms = 365 * 24 * 3_600_000_i64;
+        let set_up = format!(
+            "addEventListener('DOMContentLoaded', () => document.head.insertAdjacentHTML('beforeend',
+                '<meta name=seesaw-signalling content=\"{server}peerjs?key=peerjs\">'));
+            Date.now = (now => () => now() + {year_ms})(Date.now);"
+        );
+        let as_peer_server = "Headers.prototype.get = (get => function (name) {
+            return name === 'seesaw-time' ? null : get.call(this, name);
+        })(Headers.prototype.get);";
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+
+        for (player, script, source) in [(ana, "", server), (ben, as_peer_server, site.address())] {
+            player.browser().add_preload_script(&format!("{set_up}{script}")).await?;
+            // The site has no file with ICE servers.
+            player.browser().ignore_console("404");
+            enter(player, site.address()).await?;
+
+            let offset = "Number(localStorage['seesaw.time-offset'])";
+            until_page(player, &format!("Math.abs({offset} + {year_ms}) < 60000")).await?;
+            let last_asked =
+                "performance.getEntriesByType('resource').findLast(it => it.name.includes('?ts='))";
+            until_page(player, &format!("{last_asked}.name.startsWith('{source}')")).await?;
+        }
+        Ok(())
+    })
+}
+
 #[test]
 fn the_game_and_another_application_refuse_each_others_invitations() -> Result<()> {
     run_test(async |testbed| {

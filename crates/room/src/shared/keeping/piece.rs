@@ -1,6 +1,6 @@
 //! The bytes of a piece: a delta as the device or the server stores it.
 //!
-//! A piece is the byte [`FORMAT`], the time of the last change by the [application's clock](crate::shared::logical_clock),
+//! A piece is the byte [`FORMAT`], its page's highest [stamp](crate::shared::stamps),
 //! and the encoded delta. For the server, that is encrypted with XChaCha20-Poly1305 and follows its nonce.
 //! The piece's id is the associated data.
 //!

@@ -1,8 +1,13 @@
 //! Bytes that released versions have stored, with one value in hexadecimal on each line of a file.
 
+use core::time::Duration;
+
+use delta_crdt::LwwRegister;
 use delta_crdt::document::Tree;
+use seesaw_proof::key::Secret;
 
 use super::keeping::{MemoryStore, Tab, Words};
+use super::time::{NOON, YEAR};
 use super::*;
 
 /// What member 1 of commit c16008af saved after it had written a note and a count.
@@ -24,6 +29,12 @@ const LONG_LIST: &str = include_str!("released/long-list-on-server-0.1.15.txt");
 
 /// What the tab that made that list wrote next: it changed a row to "mate", and added "jam".
 const LONG_LIST_EDIT: &str = include_str!("released/open-tab-on-server-0.1.15.txt");
+
+/// What a device of 0.1.15 stored whose clock was a year fast: a register that is stamped with `room.now()`, and the
+/// saved session of a list that has "tea" and that time as a text.
+const FAST_ON_DEVICE: &str = include_str!("released/fast-clock-on-device-0.1.15.txt");
+const FAST_ON_SERVER: &str = include_str!("released/fast-clock-on-server-0.1.15.txt");
+const FAST_SESSION: &str = include_str!("released/fast-clock-session-0.1.15.txt");
 
 fn store_with(pieces: &str) -> MemoryStore {
     let mut memory = MemoryStore::default();
@@ -159,4 +170,42 @@ fn a_released_tab_that_stays_open_while_its_list_is_split_loses_nothing() {
         assert_eq!(Tab::new(4, server).words(), expected[1..]);
         assert!(server.bytes() < store_with(LONG_LIST).bytes() + 1_000, "{}", server.bytes());
     }
+}
+
+fn at_noon(keep: Keep) -> Setup {
+    Setup { now_ms: NOON.as_millis().try_into().unwrap(), keep, ..Setup::default() }
+}
+
+#[test]
+fn a_room_that_was_stored_with_a_wrong_clock_gets_the_right_time_and_can_be_overwritten() {
+    for (store, pieces) in [(Store::Device, FAST_ON_DEVICE), (Store::Server, FAST_ON_SERVER)] {
+        let now = Instant::default();
+        let setup = at_noon(Keep::Everywhere(Secret([7; 32])));
+        let mut session: Session<Shared<LwwRegister<Duration, String>>> =
+            Session::open(config(2, Opening::Join), "test", &setup, now);
+
+        let response = store_with(pieces).answer(seesaw_protocol::kept::Request::default());
+        session.handle_response(now, store, response);
+
+        assert_eq!(session.state(), &LwwRegister::new(NOON + YEAR, "from next year".into()));
+        assert_eq!(session.now(now), NOON);
+        session.merge(now, &LwwRegister::new(session.stamp(now), "from today".into())).unwrap();
+        assert_eq!(session.state().value(), "from today");
+    }
+}
+
+#[test]
+fn a_session_that_was_saved_with_a_wrong_clock_opens_with_the_right_time() {
+    let saved = lines(FAST_SESSION).pop();
+    let config = Config { saved, incarnation: 1, ..config(0, Opening::Create) };
+    let now = Instant::default();
+
+    let mut session: Session<Shared<Tree, (), Edited<Words>>> =
+        Session::open(config, "test", &at_noon(Keep::No), now);
+
+    assert_eq!(session.poll_error(), None);
+    let words = Vec::from_iter(session.value().iter().map(|(_, word)| word.get().as_str()));
+    assert_eq!(words, ["tea", "1831536000s"]);
+    assert_eq!(session.now(now), NOON);
+    assert!(session.stamp(now) > NOON + YEAR);
 }

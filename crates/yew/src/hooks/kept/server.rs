@@ -9,7 +9,7 @@ use seesaw_protocol::kept::{ROOM_BYTES, ROUTE, Refusal, Request, Response};
 use seesaw_protocol::time::Instant;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{AbortController, Url};
+use web_sys::AbortController;
 
 use crate::shell::web::{property, window};
 use crate::shell::{clock, net};
@@ -47,12 +47,8 @@ pub(super) struct Exchange {
 impl Exchange {
     /// Posts `request` with the room's access token, and starts the timeout.
     pub(super) fn start(request: &Request, access_token: &[u8; 32]) -> Result<Self, JsValue> {
-        let signalling = net::signalling_server()?;
+        let url = net::server_route(ROUTE)?;
         let body = request.encode(access_token);
-        // `ws` and `wss` become `http` and `https`.
-        let base =
-            signalling.strip_prefix("ws").map_or(signalling.clone(), |rest| format!("http{rest}"));
-        let url = Url::new_with_base(&format!(".{ROUTE}"), &base)?.href();
 
         let options = Object::new();
         let abort = AbortController::new()?;

@@ -59,3 +59,14 @@ async fn upload<V: Value>(application: &str, key: RoomKey) -> Result<(), Error> 
 fn mark_key(room: RoomId) -> String {
     format!("seesaw.{room}.sent")
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_released_mark_is_found() {
+        let released = include_str!("released/sent-key-0.1.15.txt");
+        assert_eq!(mark_key(RoomId::from_random(0x0123_4567_89ab_cdef)), released.trim_end());
+    }
+}

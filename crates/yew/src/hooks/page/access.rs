@@ -109,6 +109,10 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Pag
         self.engine.borrow().session().now(clock::now())
     }
 
+    fn stamp(&self) -> Duration {
+        self.engine.borrow().session().stamp(clock::now())
+    }
+
     fn key(&self) -> RoomKey {
         self.key
     }

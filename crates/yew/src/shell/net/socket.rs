@@ -234,8 +234,17 @@ pub(super) fn url(id: &str, token: &str) -> Result<String, JsValue> {
     Ok(format!("{scheme}{rest}&id={id}&token={token}&lease={lease}&{relay}=1"))
 }
 
+/// The URL of an HTTP route of the signalling server.
+#[cfg(feature = "hooks")]
+pub(crate) fn server_route(route: &str) -> Result<String, JsValue> {
+    let server = signalling_server()?;
+    // `ws` and `wss` become `http` and `https`.
+    let base = server.strip_prefix("ws").map_or(server.clone(), |rest| format!("http{rest}"));
+    Ok(Url::new_with_base(&format!(".{route}"), &base)?.href())
+}
+
 /// The absolute URL of the signalling server, with the scheme in which the page names it.
-pub(crate) fn signalling_server() -> Result<String, JsValue> {
+fn signalling_server() -> Result<String, JsValue> {
     let server = meta(SIGNALLING_META).unwrap_or_else(|| OWN_SERVER.into());
     Ok(Url::new_with_base(&server, &window().location().href()?)?.href())
 }

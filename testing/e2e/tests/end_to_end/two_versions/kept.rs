@@ -40,9 +40,6 @@ async fn serve_with_store(testbed: &Testbed) -> Result<Site> {
     Site::serve(testbed, EXAMPLE, TODAY, &[&keep, "--keep-days=36500"]).await
 }
 
-/// What the released page says about a piece in today's format.
-const UNREADABLE: &str = "another version of this page";
-
 /// Ana's tab of the release hosts the list, and stays open while today's page is deployed.
 #[test]
 fn a_released_tab_that_hosts_locks_no_new_page_out_and_nobody_loses_an_edit() -> Result<()> {
@@ -54,7 +51,7 @@ fn a_released_tab_that_hosts_locks_no_new_page_out_and_nobody_loses_an_edit() ->
         ana.add("jam").await?;
         ana.wait_for_status(ON_SERVER).await?;
 
-        // Two new pages find each other beside the released host. The removal replaces all pieces that Ana can read.
+        // Two new pages find each other beside the released host. The removal replaces a piece of Ana's.
         let ben = visit(testbed, &site, ("Ben", TODAY), &link).await?;
         let cat = visit(testbed, &site, ("Cat", TODAY), &link).await?;
         ben.wait_for_status("2 here").await?;
@@ -69,9 +66,8 @@ fn a_released_tab_that_hosts_locks_no_new_page_out_and_nobody_loses_an_edit() ->
 
         // Only the server has Ben's edits while Ana writes to it.
         ana.browser().click(Role::Checkbox, "tea").await?;
-        ana.wait_for_error(UNREADABLE).await?;
+        ana.wait_for_items(&["✓ tea", "oil"]).await?;
         ana.wait_for_status(ON_SERVER).await?;
-        ana.wait_for_items(&["✓ tea", "jam"]).await?;
         let dan = visit(testbed, &site, ("Dan", TODAY), &link).await?;
         dan.wait_for_items(&["✓ tea", "oil"]).await?;
         check_no_error(&dan).await?;
@@ -79,7 +75,7 @@ fn a_released_tab_that_hosts_locks_no_new_page_out_and_nobody_loses_an_edit() ->
         ana.add("rice").await?;
         ana.press("rice", "Up").await?;
         ana.press("rice", "Up").await?;
-        ana.wait_for_items(&["rice", "✓ tea", "jam"]).await?;
+        ana.wait_for_items(&["rice", "✓ tea", "oil"]).await?;
         ana.browser().reload().await?;
         check_build(&ana, TODAY).await?;
         for list in [&ana, &dan] {
@@ -113,7 +109,7 @@ fn a_released_tab_and_a_new_tab_of_one_browser_lose_no_edit() -> Result<()> {
         check_build(&ana, RELEASED).await?;
         ana.browser().click(Role::Checkbox, "tea").await?;
         ana.wait_for_status(ON_DEVICE).await?;
-        until_page(&ana, "document.querySelector('[role=alert]')").await?;
+        ana.wait_for_items(&["✓ tea", "oil"]).await?;
         ana.browser().quit().await?;
 
         let ana = visit(testbed, &site, ("Ana", TODAY), &link).await?;
@@ -123,7 +119,7 @@ fn a_released_tab_and_a_new_tab_of_one_browser_lose_no_edit() -> Result<()> {
 
 /// The released page can't join today's host.
 #[test]
-fn a_released_page_that_comes_late_says_so_and_changes_nothing() -> Result<()> {
+fn a_released_page_that_comes_late_reads_the_server_and_changes_nothing() -> Result<()> {
     run_test(async |testbed| {
         let site = serve_with_store(testbed).await?;
         let ana = visit(testbed, &site, ("Ana", TODAY), &site.address).await?;
@@ -132,7 +128,7 @@ fn a_released_page_that_comes_late_says_so_and_changes_nothing() -> Result<()> {
         ana.wait_for_status(ON_SERVER).await?;
 
         let ben = visit(testbed, &site, ("Ben", RELEASED), &link).await?;
-        ben.wait_for_error(UNREADABLE).await?;
+        ben.wait_for_items(&["tea"]).await?;
         ana.add("jam").await?;
         ana.wait_for_status(ON_SERVER).await?;
         check_no_error(&ana).await?;
@@ -155,8 +151,7 @@ fn the_released_database_opens_whole_and_outlasts_a_rollback() -> Result<()> {
         let visits: [(_, _, &[_]); 4] = [
             (RELEASED, "tea", &["✓ tea"]),
             (TODAY, "jam", &["✓ tea", "✓ jam"]),
-            // The released page can't read what today's has written, and leaves it alone.
-            (RELEASED, "oil", &["✓ oil"]),
+            (RELEASED, "oil", &["✓ jam", "✓ oil", "✓ tea"]),
             (TODAY, "rice", &["✓ jam", "✓ oil", "✓ rice", "✓ tea"]),
         ];
         for (build, item, expected) in visits {
@@ -172,7 +167,6 @@ fn the_released_database_opens_whole_and_outlasts_a_rollback() -> Result<()> {
             ana.browser().click(Role::Checkbox, item).await?;
             ana.wait_for_status(ON_DEVICE).await?;
 
-            // The order of rows whose authors did not see each other depends on their random ids.
             let items = BTreeSet::from_iter(ana.items().await?);
             let expected = BTreeSet::from_iter(expected.iter().map(ToString::to_string));
             ensure!(items == expected, "the page of {build} shows {items:?}");
