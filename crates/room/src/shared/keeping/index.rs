@@ -136,16 +136,19 @@ impl<D: State> PieceIndex<D> {
             }
         }
 
-        let mut loose = self.largest_first();
-        loose.retain(|&(Reverse(size), id)| {
-            size < SMALL_PIECE_BYTES / 2 && is_free(id) && !chosen.contains(&id)
-        });
-        for &(Reverse(size), id) in worth_joining(&loose).iter().rev() {
+        for (size, id) in self.loose(|id| is_free(id) && !chosen.contains(&id)) {
             let Some(rest) = space.checked_sub(size) else { break };
             space = rest;
             chosen.push(id);
         }
         chosen
+    }
+
+    /// If many free pieces are less than half full, returns those to join with their sizes, the smallest first.
+    pub(super) fn loose(&self, is_free: impl Fn(PieceId) -> bool) -> Vec<(usize, PieceId)> {
+        let mut loose = self.largest_first();
+        loose.retain(|&(Reverse(size), id)| size < SMALL_PIECE_BYTES / 2 && is_free(id));
+        worth_joining(&loose).iter().rev().map(|&(Reverse(size), id)| (size, id)).collect()
     }
 
     /// The pieces that may be replaced, with their sizes.

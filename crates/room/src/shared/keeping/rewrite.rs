@@ -35,8 +35,11 @@ impl<D: State> Rewrites<D> {
         value: &V,
         may_purge: bool,
     ) -> Self {
-        let is_due = |(_, piece): &(PieceId, &Merged<D>)| {
-            piece.awaits_split || (may_purge && value.outdates(&piece.delta))
+        // A write with large changes has no space to join the loose pieces.
+        let loose = index.loose(|id| !leaving.contains(&id));
+        let is_due = |(id, piece): &(PieceId, &Merged<D>)| {
+            let is_loose = loose.iter().any(|(_, other)| other == id);
+            piece.awaits_split || (may_purge && (is_loose || value.outdates(&piece.delta)))
         };
         let pieces = index.merged().filter(|(id, _)| !leaving.contains(id));
         let (mut old, mut staying): (Vec<_>, Vec<_>) = pieces.partition(is_due);

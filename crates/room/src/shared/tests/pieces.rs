@@ -7,7 +7,7 @@ use seesaw_protocol::kept::Refusal;
 
 use super::keeping::{MemoryStore, Tab, Words};
 use super::*;
-use crate::shared::limits::{IDLE_INTERVAL, PURGE_DELAY, SMALL_PIECE_BYTES};
+use crate::shared::limits::{IDLE_INTERVAL, LOOSE_PIECES, PURGE_DELAY, SMALL_PIECE_BYTES};
 
 const ROW_BYTES: usize = 500;
 
@@ -87,6 +87,20 @@ fn typing_rewrites_the_piece_of_the_old_text_once() {
     assert!(small < empty + 8_000, "{small} beside {empty}");
     // Each of some 60 requests also lists the ids of 14 pieces.
     assert!(large < empty + SMALL_PIECE_BYTES + 15_000, "{large} beside {empty}");
+}
+
+#[test]
+fn a_large_value_that_is_overwritten_often_leaves_few_pieces_behind() {
+    let server = &mut MemoryStore::default();
+    let mut ana = settled(0, server);
+
+    for number in 0..3 * LOOSE_PIECES {
+        overwrite(&mut ana, 0, &text(number).repeat(40));
+        ana.pass(2 * PURGE_DELAY, server);
+    }
+
+    assert!(server.pieces.len() <= LOOSE_PIECES + 2, "{}", server.pieces.len());
+    assert!(server.written < 3 * LOOSE_PIECES * 21_000, "{}", server.written);
 }
 
 #[test]
