@@ -21,6 +21,7 @@ pub(crate) fn dispatch(world: &mut impl Shell, faults: &mut Faults, event: Event
         | Event::Look { .. }
         | Event::Misbehave { .. }
         | Event::StoreRequest { .. }
+        | Event::ServerTime { .. }
         | Event::Check => {
             unreachable!("each kind of run handles {event:?} by itself")
         }

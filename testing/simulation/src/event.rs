@@ -2,7 +2,7 @@
 
 use seesaw_protocol::kept::{Request, Response};
 use seesaw_room::Input;
-use seesaw_room::shared::Store;
+use seesaw_room::shared::{ServerTime, Store};
 use seesaw_room::transport::Incoming;
 
 use crate::fault::Repair;
@@ -60,6 +60,8 @@ pub(crate) enum Event {
 
     /// A request reaches a store of a kept room, or the answer reaches its page.
     StoreRequest { trip: Box<Trip> },
+    /// The server's time reaches the page that was loaded as the `life`th.
+    ServerTime { tab: TabId, life: u16, answer: Box<ServerTime> },
 
     /// A planned fault strikes, named by its index in the plan.
     Strike { fault: usize },

@@ -6,7 +6,11 @@
 //! it or a crash can have destroyed it.
 //!
 //! Half of the small rooms share a struct that is edited in place, and all others a plain lattice. A third of the small
-//! rooms are kept, and their server must hold every change that it has confirmed.
+//! rooms are kept, and their server must hold every change that it has confirmed. No page may rewrite more than a
+//! small piece at once.
+//!
+//! The devices' wall clocks are wrong by up to a year. A page that has asked the server must show its time, and in the end
+//! all pages must show the same time.
 //!
 //! Most rooms live for one sitting. One in 250 lives for months, and must come to agree on each of its days.
 //!
@@ -108,7 +112,7 @@ fn play_with<T: Modelled>(
     let is_kept = seed.is_multiple_of(3) && plan.players.len() <= SMALL_ROOM;
     let max_blob_bytes = match (is_lasting, is_kept) {
         (true, _) => 2_000,
-        (false, true) => 20_000,
+        (false, true) => stores::MAX_KEPT_BLOB_BYTES,
         (false, false) => 100_000,
     };
     let stores = if is_kept { Some(Stores::new(&mut rng, Moment::default() + BUSY)) } else { None };
@@ -194,6 +198,7 @@ fn run_until_check(
         match event {
             Event::Look { tab } => world.look(tab, world.scene().env.now() < busy_until),
             Event::StoreRequest { trip } => world.continue_trip(*trip),
+            Event::ServerTime { tab, life, answer } => world.tell_time(tab, life, *answer),
             Event::Check => return true,
             event => dispatch(world, faults, event),
         }

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::ledger::{Modelled, Session};
 
 lattice! {
-    /// A counter, at most one blob for each page, and a register that is stamped with the application's clock.
+    /// A counter, at most one blob for each page, and a register that is has the session's stamps.
     #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
     pub(crate) struct Board {
         counter: PnCounter<Replica>,
@@ -54,7 +54,7 @@ impl Modelled for Board {
             0..8 => {
                 record.writes.push((me, expected_topic));
                 expected_topic = record.writes.len();
-                delta.topic = LwwRegister::new(session.now(now), expected_topic);
+                delta.topic = LwwRegister::new(session.stamp(now), expected_topic);
             }
             draw => {
                 let made = record.counts.entry(me).or_default();

@@ -4,6 +4,7 @@
 //! edit for ever, with the earlier edits of the same target that its page had. An edit shows unless such a later edit
 //! has overruled it.
 
+mod archive;
 mod backups;
 mod guests;
 
@@ -15,6 +16,8 @@ use seesaw_protocol::id::Replica;
 use seesaw_protocol::time::Instant;
 
 use super::ledger::{Modelled, Session};
+use super::stores::MAX_KEPT_BLOB_BYTES;
+use archive::Archive;
 use backups::Backup;
 use guests::{Guest, MAX_GUESTS};
 
@@ -35,6 +38,7 @@ pub(crate) struct Desk {
     pub(super) rows: List<Row>,
     tally: Counter,
     guests: List<Guest>,
+    archive: Archive,
 }
 
 #[derive(Debug, Default, PartialEq, Shared)]
@@ -219,6 +223,7 @@ impl Desk {
             return Ok(());
         }
         self.compare_tally(record)?;
+        archive::check(&self.archive)?;
         guests::check(&self.guests, &BTreeSet::new())?;
         let shown = self.shown();
         let expected = self.expected(record);
@@ -257,6 +262,10 @@ impl Modelled for Desk {
         let mut order = Vec::new();
         let edited = session.edit(now, &mut |desk| {
             desk.journal.insert(number);
+            if bytes <= MAX_KEPT_BLOB_BYTES {
+                // Only a kept room needs the archive, which makes a run slow.
+                archive::edit(&mut desk.archive, number, rng);
+            }
             made = match restored {
                 Some(id) => Ok((Target::Guest(id), true)),
                 None => desk.edit(number, rng, bytes),

@@ -20,6 +20,12 @@ use crate::time::Moment;
 
 const KEY: Secret = Secret([7; 32]);
 
+/// The longest text in a kept room.
+pub(super) const MAX_KEPT_BLOB_BYTES: usize = 20_000;
+
+/// A small piece with its overhead, and a text that does not fit into it.
+const MAX_REWRITE_BYTES: usize = 16_100 + MAX_KEPT_BLOB_BYTES;
+
 /// The pieces of one store.
 #[derive(Debug, Default)]
 struct Pieces(BTreeMap<PieceId, Vec<u8>>);
@@ -49,12 +55,19 @@ pub(super) struct Stores {
     /// The share of requests that meet a fault, in percent, and until when.
     faults: (u64, Moment),
     pub(super) losses: u32,
+    has_been_full: bool,
 }
 
 impl Stores {
     pub(super) fn new(rng: &mut Rng, faults_until: Moment) -> Self {
         let faults = (rng.pick(&[0, 2, 10]), faults_until);
-        Self { devices: BTreeMap::new(), server: Pieces::default(), faults, losses: 0 }
+        Self {
+            devices: BTreeMap::new(),
+            server: Pieces::default(),
+            faults,
+            losses: 0,
+            has_been_full: false,
+        }
     }
 
     pub(super) fn setup() -> Setup {
@@ -73,6 +86,12 @@ impl Stores {
             Store::Server => env.rng.millis(5, 400),
         };
         env.queue.after(span, Event::StoreRequest { trip: Box::new(trip) });
+    }
+
+    /// Whether a request replaces pieces with a large one, for which only a store without space is a reason.
+    pub(super) fn is_large_rewrite(&self, request: &Request) -> bool {
+        let is_large = request.add.as_ref().is_some_and(|it| it.bytes.len() > MAX_REWRITE_BYTES);
+        is_large && !request.delete.is_empty() && !self.has_been_full
     }
 
     /// Lets a store carry out a request, possibly with an injected fault. `None` means that no response is sent.
@@ -101,6 +120,7 @@ impl Stores {
             }
             // The disk is full.
             1..8 => {
+                self.has_been_full = true;
                 return Some(Response {
                     refusal: Some(Refusal::StoreFull),
                     ..pieces.read(request.known, None)

@@ -1,6 +1,7 @@
 //! Drives sessions with a shared state, plays their users, and checks them.
 
 mod keeping;
+mod time;
 
 use core::fmt::Debug;
 use core::mem::take;
@@ -30,6 +31,7 @@ use crate::scene::Scene;
 use crate::shell::Shell;
 use crate::time::Moment;
 use crate::violation::{Failure, Violation};
+use time::Device;
 
 impl<D, V> Program for seesaw_room::Session<Shared<D, PlayerId, V>>
 where
@@ -61,6 +63,7 @@ pub(super) struct World<T: Modelled> {
     left_behind: Vec<Option<T::Changes>>,
     /// For each tab, the version of its page's state that was last compared with the ledger.
     checked: Vec<Option<u64>>,
+    devices: Vec<Device>,
     max_blob_bytes: usize,
     /// Only a kept room has them.
     stores: Option<Stores>,
@@ -72,7 +75,7 @@ pub(super) struct World<T: Modelled> {
 
 impl<T: Modelled> World<T> {
     pub(super) fn new(
-        scene: Scene<Session<T>>,
+        mut scene: Scene<Session<T>>,
         max_blob_bytes: usize,
         stores: Option<Stores>,
     ) -> Self {
@@ -80,6 +83,7 @@ impl<T: Modelled> World<T> {
         Self {
             left_behind: vec![None; tabs],
             checked: vec![None; tabs],
+            devices: (0..tabs).map(|_| Device::new(&mut scene.env.rng)).collect(),
             max_blob_bytes,
             stores,
             confirmed: T::Changes::default(),
@@ -207,6 +211,11 @@ impl<T: Modelled> World<T> {
             } else if session.value() != host.value() {
                 return fail("holds another state than the host");
             }
+            if let Some(host) = tabs.host()
+                && let Err(what) = self.check_final_time(tab.id(), host)
+            {
+                return fail(&what);
+            }
             for other in tabs.stayers() {
                 let own_value = other.session().and_then(|it| it.presence_of(other.player()));
                 if session.presence_of(other.player()) != own_value {
@@ -276,6 +285,7 @@ impl<T: Modelled> Shell for World<T> {
         env.note(|| format!("{tab} opens, life {}", config.incarnation));
         env.tally.pages += 1;
         let setup = self.stores.as_ref().map_or_else(Setup::default, |_| Stores::setup());
+        let setup = self.devices[tab.index()].open(env.now(), setup);
         page.open_with(config, env.now(), |it, now| {
             Session::<T>::open(it, "simulation", &setup, now)
         });
@@ -299,6 +309,7 @@ impl<T: Modelled> Shell for World<T> {
     }
 
     fn handle_transfer(&mut self, tab: TabId, transfer: Transfer<seesaw_room::Event>) -> Change {
+        self.keep_time(tab);
         let Scene { env, tabs, ledger, .. } = &mut self.scene;
         if matches!(transfer, Transfer::Input(Input::Unloading))
             && let Some(session) = tabs[tab].session().filter(|it| !it.is_loading())
@@ -348,7 +359,8 @@ impl<T: Modelled> Shell for World<T> {
                 self.blame(tab, format!("reports: {error}"));
             }
         }
-        if let Err(what) = self.check_state(tab) {
+        self.keep_time(tab);
+        if let Err(what) = self.check_state(tab).and_then(|()| self.check_time(tab)) {
             self.blame(tab, what);
         }
     }

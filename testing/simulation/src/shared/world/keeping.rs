@@ -2,7 +2,7 @@
 
 use delta_crdt::Lattice;
 use seesaw_protocol::invitation::Invitation;
-use seesaw_room::shared::{Kept, Store};
+use seesaw_room::shared::{Kept, Store, Value};
 
 use super::World;
 use crate::event::{Leg, Trip};
@@ -28,6 +28,7 @@ impl<T: Modelled> World<T> {
         match leg {
             Leg::There { request, is_awaited } => {
                 let deletes = !request.delete.is_empty();
+                let is_excessive = T::Value::CAN_SPLIT && stores.is_large_rewrite(&request);
                 let losses = stores.losses;
                 let response = stores.answer(env, (tab, store), request);
                 env.note(|| format!("{tab} ⇒ {store:?}, answered: {}", response.is_some()));
@@ -43,6 +44,8 @@ impl<T: Modelled> World<T> {
                 }
                 if stores.losses != losses {
                     self.confirmed = T::Changes::default();
+                } else if is_excessive {
+                    self.blame(tab, "has rewritten more than a small piece".into());
                 } else if deletes && store == Store::Server && !self.server_has(&self.confirmed) {
                     self.blame(
                         tab,
