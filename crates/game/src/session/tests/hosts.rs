@@ -76,9 +76,7 @@ fn a_host_that_steps_down_sends_its_last_presses_before_it_says_so() {
     script.receive(script.link(1), Message::Room(RoomMessage::Claim(claim(term(2, 1)))));
 
     let sent = script.sent(script.link(2));
-    let [Message::Delta(delta), Message::Delta(_), Message::Room(RoomMessage::Claim(_)), ..] =
-        sent.as_slice()
-    else {
+    let [Message::Delta(delta), Message::Room(RoomMessage::Claim(_)), ..] = sent.as_slice() else {
         panic!("{sent:?}")
     };
     assert_eq!(delta.rounds[0].counts[0].positive, 2);
