@@ -30,6 +30,7 @@ mod names;
 mod networks;
 mod old_browsers;
 mod one_more_round;
+mod one_result;
 mod page_checks;
 mod party_flow;
 mod party_rules;
