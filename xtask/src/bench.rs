@@ -40,12 +40,15 @@ pub(crate) struct Options {
     /// Let these five measure only the cases that have a goal, and each of them once
     #[arg(long)]
     brief: bool,
+    /// Let `frames` measure rounds with this twist. The page presses blindly, so most of its presses are refused
+    #[arg(long, value_parser = ["light", "arrow", "beat"])]
+    twist: Option<String>,
     /// Take each measurement this often, and keep the median of each figure
     #[arg(long, default_value = "1")]
     runs: NonZeroUsize,
     /// Only count instructions and allocations, and compare them with the committed counts, as the test
     /// command does
-    #[arg(long, conflicts_with_all = ["measurements", "record", "beside", "brief", "runs"])]
+    #[arg(long, conflicts_with_all = ["measurements", "record", "beside", "brief", "twist", "runs"])]
     short: bool,
     /// Write the counts into the repository
     #[arg(long, requires = "short")]
@@ -172,6 +175,9 @@ impl Measurement {
         if matches!(self, Self::Frames) {
             let firefox = progress::step("Firefox", |step| Firefox::obtain(step, workspace))?;
             firefox.pass_to(&mut program);
+            if let Some(twist) = &options.twist {
+                program.env("SEESAW_TWIST", twist);
+            }
         }
         if matches!(self, Self::Loading | Self::Frames | Self::Show | Self::Phone | Self::Players) {
             if options.brief {

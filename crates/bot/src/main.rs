@@ -12,7 +12,7 @@ use bot::GameAddress;
 use bot::crowd::{self, Hosting, News, Options};
 use clap::{CommandFactory, Parser};
 use clap_complete::Shell;
-use game::settings::Settings;
+use game::settings::{Settings, Twist};
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::{Invitation, InviteCode};
 use tokio::task::LocalSet;
@@ -80,9 +80,33 @@ struct HostOptions {
     /// How long a result stands, in seconds, from 3 to 60
     #[arg(long, value_name = "SECONDS", requires = "host", default_value_t = 8)]
     pause: u8,
-    /// Play by the Party rules, with a mix of twists
+    /// Play by the Party rules, with Mix unless a twist is named
     #[arg(long, requires = "host")]
     party: bool,
+    /// Play with this twist
+    #[arg(long, requires = "host")]
+    twist: Option<TwistName>,
+}
+
+#[derive(Clone, Copy, clap::ValueEnum)]
+enum TwistName {
+    Mix,
+    Light,
+    Arrow,
+    Beat,
+    Blind,
+}
+
+impl From<TwistName> for Twist {
+    fn from(name: TwistName) -> Self {
+        match name {
+            TwistName::Mix => Self::Mix,
+            TwistName::Light => Self::Light,
+            TwistName::Arrow => Self::Arrow,
+            TwistName::Beat => Self::Beat,
+            TwistName::Blind => Self::Blind,
+        }
+    }
 }
 
 fn main() -> Result<()> {
@@ -165,6 +189,7 @@ fn options(cli: &Cli) -> Result<Options> {
     let mut settings = Settings::default()
         .with_round_secs(cli.host.round_length)
         .with_pause_secs(Some(cli.host.pause))
+        .with_twist(cli.host.twist.map(Twist::from))
         .with_party_switched(cli.host.party);
     if let Some(rounds) = cli.rounds {
         settings = settings.with_rounds(u8::try_from(rounds).unwrap_or(u8::MAX));

@@ -105,12 +105,10 @@ async fn start_round(
     let pace = format!("--presses={PRESSES_A_SECOND}");
     let mut crowds = Vec::new();
     if screen == Screen::Television {
-        let host = Crowd::start(
-            testbed,
-            server,
-            1,
-            &[&pace, "--host", &format!("--start-with={PLAYERS}")],
-        )?;
+        let all = PLAYERS.to_string();
+        let mut options = super::host_options(&all);
+        options.push(&pace);
+        let host = Crowd::start(testbed, server, 1, &options)?;
         let link = host.link().await?;
         crowds.push(host);
         ana.browser().open(&format!("{link}/tv")).await?;
@@ -119,6 +117,11 @@ async fn start_round(
     } else {
         crowds.push(Crowd::start(testbed, &ana.start_game().await?, PLAYERS - 1, &[&pace])?);
         ana.lobby().await?.wait_for_number(PLAYERS).await?;
+        if let Some((_, label)) = super::twist() {
+            ana.lobby().await?.open_settings().await?;
+            ana.lobby().await?.choose_more(label).await?;
+            ana.browser().close_sheets().await?;
+        }
         ana.lobby().await?.start().await?;
     }
     e2e::wait::until_page(ana, "document.documentElement.dataset.page === 'playing'").await?;

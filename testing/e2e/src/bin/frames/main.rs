@@ -6,7 +6,7 @@
 
 mod devices;
 
-use std::iter::repeat_n;
+use std::{env, iter::repeat_n};
 
 use anyhow::Result;
 use e2e::{
@@ -62,6 +62,23 @@ fn main() -> Result<()> {
     Ok(())
 }
 
+/// The twist of the rounds, if they have one: its name for the bots, and its label in the settings.
+fn twist() -> Option<(&'static str, &'static str)> {
+    let wanted = env::var("SEESAW_TWIST").ok()?;
+    let twists =
+        [("light", "Traffic light"), ("arrow", "Follow the arrow"), ("beat", "Keep the beat")];
+    twists.into_iter().find(|&(name, _)| name == wanted)
+}
+
+/// The options of a bot that hosts a round for so many players.
+fn host_options(players: &str) -> Vec<&str> {
+    let mut options = vec!["--host", "--start-with", players];
+    if let Some((name, _)) = twist() {
+        options.extend(["--twist", name]);
+    }
+    options
+}
+
 /// Plays a round, and returns its row of the table.
 fn measure(build: &Build, device: Device, players: usize, slowdown: u8) -> Result<Value> {
     // Tapping takes longer than typing, and must end before the round: the paddles are gone afterwards.
@@ -71,8 +88,8 @@ fn measure(build: &Build, device: Device, players: usize, slowdown: u8) -> Resul
     };
     run_scenario("frames", async |testbed| {
         let all = players.to_string();
-        let options =
-            ["--host", "--start-with", &all, "--round-length", ROUND_SECS, "--pause", "60"];
+        let mut options = host_options(&all);
+        options.extend(["--round-length", ROUND_SECS, "--pause", "60"]);
         let server = build.serve(testbed, &[]).await?;
         let crowd = Crowd::start(testbed, server.address(), players - 1, &options)?;
         let ana = testbed.player("Ana", device).await?;
