@@ -90,6 +90,18 @@ impl Lobby<'_> {
         self.0.script(script, vec![label.into()]).await
     }
 
+    /// As the host: chooses the Party rules, with no twist but the light of their final.
+    pub async fn choose_party_without_mix(self) -> Result<()> {
+        self.choose_more("Party").await?;
+        let script = "return document.querySelector('[name=twist]:checked').labels[0].textContent";
+        until("Mix", async || {
+            let chosen = self.read("the twist", script).await?;
+            Ok(Poll::ready_if(chosen == "Mix", chosen))
+        })
+        .await?;
+        self.choose_more("None").await
+    }
+
     /// As the host: opens the settings.
     pub async fn open_settings(self) -> Result<()> {
         self.0.click(Role::Button, "Settings").await

@@ -53,6 +53,7 @@ mod teams_and_twists;
 mod television;
 mod trust;
 mod turn;
+mod twists;
 mod two_tabs;
 mod two_versions;
 mod unseen;

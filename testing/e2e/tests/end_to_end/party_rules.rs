@@ -30,7 +30,7 @@ fn every_place_scores_the_leader_waits_and_a_press_on_red_costs() -> Result<()> 
         e2e::gather_in_lobby(players).await?;
         let tv = testbed.player("TV", Device::Desktop).await?;
         tv.browser().open(&format!("{}/tv", ana.lobby().await?.link().await?)).await?;
-        ana.lobby().await?.choose_more("Party").await?;
+        ana.lobby().await?.choose_party_without_mix().await?;
         ben.wait_for_text("Party: 3 rounds").await?;
 
         start_match(players, 2, round_length::FEW_PRESSES).await?;
@@ -75,6 +75,6 @@ fn the_podium_of_a_one_sided_match_offers_party() -> Result<()> {
         ben.browser().find(Role::Button, "Ready to play again").await?;
         ana.browser().click(Role::Button, "Make it closer: play Party").await?;
         wait_for_round(players).await?;
-        until_page(ben, "document.querySelector('[data-light]')").await
+        until_page(ben, "document.querySelector('.light, .signal')").await
     })
 }

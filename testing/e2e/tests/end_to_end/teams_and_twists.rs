@@ -45,7 +45,7 @@ fn the_table_of_a_party_match_adds_up_to_the_score_of_the_winning_team() -> Resu
         let players @ [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
         ana.lobby().await?.choose_more("Two teams").await?;
         ana.wait_for_text("Two teams.").await?;
-        ana.lobby().await?.choose_more("Party").await?;
+        ana.lobby().await?.choose_party_without_mix().await?;
         start_match(players, 1, round_length::FEW_PRESSES).await?;
         ana.press_alternately(8).await?;
         testbed.let_next_begin();
@@ -104,7 +104,7 @@ fn the_host_tries_a_twist_after_a_match() -> Result<()> {
 fn whoever_leads_starts_later() -> Result<()> {
     run_test(async |testbed| {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
-        ana.lobby().await?.choose_more("Party").await?;
+        ana.lobby().await?.choose_party_without_mix().await?;
         start_match(players, 3, round_length::FEW_PRESSES).await?;
         ben.press_alternately(1).await?;
         ana.result().await?.next_round().await?;
