@@ -153,6 +153,10 @@ impl Bot {
                 self.press_at = None;
                 return;
             };
+            let plain = (direction, pause.unwrap_or_default());
+            let (direction, adapted_pause) =
+                self.attention.adapt(self.session.rule(), since_start, plain);
+            let pause = pause.and(Some(adapted_pause));
             // Until the last press is made, the session must not learn that the round is over.
             let session_time = now.min(self.session.local_time(ends_at)).max(self.now);
             self.press(session_time, direction, self.session.local_time(at));
