@@ -97,9 +97,9 @@ fn the_fastest_of_four_wins_a_little_more_than_half_of_the_party_matches_without
 }
 
 #[test]
-fn mix_takes_more_party_matches_from_the_fastest_of_four() {
+fn with_mix_the_fastest_of_four_wins_at_most_two_party_matches_in_five() {
     let party = Settings::default().with_party_switched(true);
-    assert!((25..=48).contains(&percent_won_by_the_fastest(party)));
+    assert!((25..=40).contains(&percent_won_by_the_fastest(party)));
 }
 
 #[test]
