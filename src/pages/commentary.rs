@@ -1,7 +1,7 @@
 //! The line above the paddles of a round. It says one thing at a time: how to play, which side is
 //! missing, what the twist asks for, or the player's place.
 
-use game::twist::{Foul, Light, Signal};
+use game::twist::{Foul, Light, Rule, Signal};
 use game::{Direction, Phase, Snapshot};
 use seesaw_protocol::profile::Participation;
 use yew::prelude::*;
@@ -43,6 +43,10 @@ pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty
             html! { <strong>{ call }</strong> }
         }
         Phase::Playing { .. } => playing(words, keys, snapshot),
+        // The usual hint would suggest alternating.
+        Phase::Countdown { .. } if matches!(snapshot.rule(), Some(Rule::Arrow(_))) => {
+            words.get_ready().into()
+        }
         Phase::Countdown { .. } => keycaps(keys.choose(words.wait_for_go())),
         _ => Html::default(),
     };

@@ -21,7 +21,7 @@ pub(crate) struct RoundResultProps {
     pub(crate) recording: Recording,
     /// This person's best score, if it has played the round.
     pub(crate) best: Option<Best>,
-    /// This player's presses on red.
+    /// How many of this player's presses broke the rule of a twist.
     #[prop_or_default]
     pub(crate) fouls: u32,
     /// The switch for reactions; `None` in a duel, where nobody would see them or get ready.

@@ -97,12 +97,12 @@ pub(super) fn round_on_tv(words: &Words, snapshot: &Snapshot, race: Race) -> Htm
     html! {
         <>
             <div class="board">
+                { signal(words, snapshot, false) }
                 { title(words, snapshot, None) }
                 if !is_start {
                     <Clock {time} />
                 }
                 { stake(words, snapshot) }
-                { signal(words, snapshot, false) }
             </div>
             { canvas::sand() }
             { racetrack(words, snapshot, race) }

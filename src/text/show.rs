@@ -57,7 +57,14 @@ pub(crate) fn late_start(words: &Words, snapshot: &Snapshot) -> Option<String> {
 pub(crate) fn feat(words: &Words, feat: Feat) -> String {
     match feat {
         Feat::NewBest => words.new_best().into(),
-        Feat::Fouls(presses) => fill_in(words.feat_fouls(), &[], &[presses.into()]),
+        Feat::Fouls(rule, presses) => {
+            let template = match rule {
+                Rule::Light(_) => words.feat_on_red(),
+                Rule::Arrow(_) => words.feat_wrong_side(),
+                Rule::Beat(_) => words.feat_off_beat(),
+            };
+            fill_in(template, &[], &[presses.into()])
+        }
         Feat::Wasted(side, presses) => fill_in(words.feat_wasted(), &[arrow(side)], &[presses]),
         Feat::Improved(by) => fill_in(words.feat_improved(), &[], &[by]),
         Feat::Fastest => words.feat_fastest().into(),
@@ -113,8 +120,19 @@ mod tests {
 
     #[test]
     fn each_feat_has_its_sentence_also_in_a_translation() {
+        let fouls = |twist| {
+            let mut snapshot = Snapshot { round: 1, ..snapshot(&[]) };
+            snapshot.settings = snapshot.settings.with_twist(Some(twist));
+            Feat::Fouls(snapshot.rule().unwrap(), 3)
+        };
         for (achieved, english, german) in [
-            (Feat::Fouls(3), "Presses on red: 3", "Bei Rot gedrückt: 3"),
+            (fouls(Twist::Light), "Presses on red: 3", "Bei Rot gedrückt: 3"),
+            (
+                fouls(Twist::Arrow),
+                "Presses on the wrong side: 3",
+                "Auf der falschen Seite gedrückt: 3",
+            ),
+            (fouls(Twist::Beat), "Presses off the beat: 3", "Neben dem Takt gedrückt: 3"),
             (
                 Feat::Wasted(Direction::Left, 7),
                 "7 of your ← presses had no partner",

@@ -450,7 +450,9 @@ catalogue_with_groups! {
         this_round: "This round",
         /// One thing about a player’s round. The placeholders are numbers, but in `feat_wasted` 0 is an arrow.
         feats {
-            feat_fouls: "Presses on red: {0}",
+            feat_on_red: "Presses on red: {0}",
+            feat_wrong_side: "Presses on the wrong side: {0}",
+            feat_off_beat: "Presses off the beat: {0}",
             feat_wasted: "{1} of your {0} presses had no partner",
             feat_improved: "{0} more than in round 1",
             feat_fastest: "Nobody pressed faster",

@@ -38,7 +38,7 @@ pub(crate) enum Effect<'event> {
     /// Draw the new snapshot. Without this effect it is not shown.
     Draw,
     /// A round has a result: record this player's score, and show the person's best one. `None` if
-    /// this player did not play, and no best score is to be shown.
+    /// this player did not play or the round was twisted, and no best score is to be shown.
     RecordScore(Option<Score>),
     /// Put this into the live region, for a screen reader.
     AnnounceToScreenReader(News),
@@ -288,8 +288,12 @@ fn announce_winners(snapshot: &Snapshot) -> Option<Effect<'static>> {
     news(None, snapshot).filter(|news| news.names_winners()).map(Effect::AnnounceToScreenReader)
 }
 
-/// This player's score of the round that the snapshot is about; `None` if it did not play.
+/// This player's score of the round that the snapshot is about; `None` if it did not play. A twisted
+/// round has none either, because it can't be compared with a personal best or replayed as a challenge.
 fn score(snapshot: &Snapshot) -> Option<Score> {
+    if snapshot.rule().is_some() {
+        return None;
+    }
     let me = snapshot.player(snapshot.me).filter(|me| me.plays)?;
     Some(Score { secs: snapshot.round_length().as_secs(), balanced: me.balanced })
 }
@@ -327,6 +331,15 @@ mod tests {
 
     fn result() -> Snapshot {
         guest(Phase::Result { winners: vec![PlayerId::from_random(1)], last: false })
+    }
+
+    #[test]
+    fn a_twisted_round_is_no_personal_best_and_no_challenge() {
+        let settings = Settings::default().with_twist(Some(game::settings::Twist::Mix));
+        let effects =
+            |round| Shown::default().effects(&Snapshot { settings, round, ..result() }.into());
+        assert!(effects(1).contains(&Effect::RecordScore(Some(Score { secs: 15, balanced: 4 }))));
+        assert!(effects(2).contains(&Effect::RecordScore(None)));
     }
 
     #[test]

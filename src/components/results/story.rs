@@ -8,6 +8,7 @@ use game::{Phase, Snapshot};
 use yew::prelude::*;
 
 use super::scorecard::scorecard;
+use crate::components::round::twist::preview;
 use crate::components::shared::keycaps::keycaps;
 use crate::components::shared::mark::{character, characters_of_team};
 use crate::components::shared::name::fitted_name;
@@ -31,11 +32,15 @@ pub(crate) struct VerdictProps {
     pub(crate) children: Html,
 }
 
-/// The origin of the pot, one remark about the round, and the outlook for the match.
+/// The origin of the pot, one remark about the round, the outlook for the match, and the rule of a twisted round that
+/// follows.
 #[component]
 pub(crate) fn Verdict(VerdictProps { snapshot, feat, omits_pot, children }: &VerdictProps) -> Html {
     let words = use_words();
-    let pot_rule = if *omits_pot { None } else { text::pot_in_short(words, snapshot) };
+    // The rule of the next round matters more than the origin of the last pot.
+    let next_rule = snapshot.next_rule();
+    let pot_rule =
+        if *omits_pot || next_rule.is_some() { None } else { text::pot_in_short(words, snapshot) };
     let note = text::round_note(words, snapshot).map(AttrValue::from).or_else(|| feat.clone());
     html! {
         <div class="verdict">
@@ -47,6 +52,7 @@ pub(crate) fn Verdict(VerdictProps { snapshot, feat, omits_pot, children }: &Ver
             <p class="note">{ note }</p>
             <p class="outlook">{ text::outlook(words, snapshot) }</p>
             <p class="hint">{ text::excluded_presses(words, snapshot) }</p>
+            { next_rule.map(|rule| preview(words, rule)) }
         </div>
     }
 }

@@ -5,7 +5,7 @@ use game::{Direction, Snapshot};
 use yew::prelude::*;
 
 use crate::components::shared::icon::{LEFT, RIGHT, icon};
-use crate::text::Words;
+use crate::text::{self, Words};
 
 /// The strokes of a musical note.
 const NOTE: &str = "M12 17V4l6 3M9.5 14.5a2.5 2.5 0 1 0 .01 0";
@@ -22,6 +22,21 @@ pub(crate) fn signal(words: &Words, snapshot: &Snapshot, must_wait: bool) -> Htm
         },
         Some(Signal::Beat(number)) => html! { <div class="signal">{ drums(number) }</div> },
         None => Html::default(),
+    }
+}
+
+/// The card with which a result announces the rule of the next round.
+pub(crate) fn preview(words: &Words, rule: Rule) -> Html {
+    let twist = rule.twist();
+    html! {
+        <p class="preview">
+            { picture(rule) }
+            <span>
+                <strong>{ text::fill(words.next_twist(), &[words.twist_name(Some(twist))]) }</strong>
+                { " " }
+                { words.twist_rule(twist) }
+            </span>
+        </p>
     }
 }
 

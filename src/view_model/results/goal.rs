@@ -2,6 +2,7 @@
 
 use game::party::{self, RoundKind};
 use game::rules::Tally;
+use game::twist::Rule;
 use game::{PlayerSnapshot, Snapshot};
 
 /// What a player who trails can still achieve.
@@ -37,7 +38,9 @@ pub(crate) fn goal(snapshot: &Snapshot, me: &PlayerSnapshot) -> Goal {
     };
     let rounds_left = snapshot.round + 1..=snapshot.settings.rounds();
     let weight: u64 = rounds_left.map(|it| RoundKind::of(snapshot.settings, it).weight()).sum();
-    match can_win_round {
+    // Scores under one rule say nothing of the chances under another.
+    let rule_changes = snapshot.rule().map(Rule::twist) != snapshot.next_rule().map(Rule::twist);
+    match can_win_round || rule_changes {
         true if gap < gain_per_round.saturating_mul(weight) => Goal::Lead,
         true => Goal::Round,
         false => Goal::Score,

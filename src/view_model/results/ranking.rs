@@ -1,6 +1,7 @@
 //! The short ranking on a result page, and the one remark that the page makes about the reader's round.
 
 use game::team::Team;
+use game::twist::Rule;
 use game::{Direction, Phase, PlayerSnapshot, Snapshot, order};
 
 use super::facts::{self, Best};
@@ -98,8 +99,8 @@ fn shortened<'a>(mut rows: Vec<Row<'a>>, snapshot: &Snapshot) -> Vec<Row<'a>> {
 /// A notable fact about a player's round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Feat {
-    /// Presses on red.
-    Fouls(u32),
+    /// This many presses broke the rule of the round.
+    Fouls(Rule, u32),
     /// This person has never scored as much.
     NewBest,
     /// This many presses of one key had no counterpart.
@@ -126,7 +127,11 @@ pub(crate) fn feat(
     let is_outdone =
         |other: &PlayerSnapshot| other.id == player.id || facts::presses(other) < presses;
     Some(match player.value.unsigned_abs() {
-        _ if fouls > 0 => Feat::Fouls(fouls),
+        _ if fouls > 0
+            && let Some(rule) = snapshot.rule() =>
+        {
+            Feat::Fouls(rule, fouls)
+        }
         _ if presses == 0 => return None,
         _ if best.is_some_and(|best| best.new) => Feat::NewBest,
         wasted @ WASTED.. if player.value > 0 => Feat::Wasted(Direction::Right, wasted),
@@ -134,7 +139,12 @@ pub(crate) fn feat(
         _ if snapshot.round == 2 && (1..player.balanced).contains(&first) => {
             Feat::Improved(player.balanced - first)
         }
-        _ if player.rank > 1 && snapshot.players.iter().all(is_outdone) => Feat::Fastest,
+        _ if player.rank > 1
+            && snapshot.rule().is_none()
+            && snapshot.players.iter().all(is_outdone) =>
+        {
+            Feat::Fastest
+        }
         0 => Feat::Even,
         _ => Feat::Pace(facts::pace_tenths(player, snapshot.round_length())),
     })

@@ -1,4 +1,4 @@
-//! The arrow and the beat on a page. Their rules have quick tests in `game`.
+//! The twists on a page. Their rules have quick tests in `game`.
 
 use anyhow::{Result, ensure};
 use e2e::{Arrow::Left, Player, Role, Viewport, run_test, wait::until_page};
@@ -7,7 +7,7 @@ use e2e::{Arrow::Left, Player, Role, Viewport, run_test, wait::until_page};
 /// window, where the character sits.
 const SIGNAL_IS_CLEAR: &str = "(() => {
     const paddles = document.querySelector('.paddles')?.getBoundingClientRect();
-    const parts = [...document.querySelectorAll('.signal > *')].map(it => it.getBoundingClientRect());
+    const parts = [...document.querySelectorAll('.signal > *, .light')].map(it => it.getBoundingClientRect());
     const isAside = part => part.right < innerWidth * 3 / 8 || part.left > innerWidth * 5 / 8;
     return parts.length > 0 && parts.every(part => isAside(part) && part.bottom < paddles.top);
 })()";
@@ -37,6 +37,14 @@ fn one_key_follows_the_arrow_without_a_foul() -> Result<()> {
             ensure!(!ben.text().await?.contains("Wrong side"), "one key has fouled");
         }
         ana.inspect("4-arrow").await
+    })
+}
+
+#[test]
+fn the_light_leaves_the_character_of_a_small_phone_free() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, _ben] = &testbed.game(["Ana", "Ben"]).await?;
+        start_on_small_phone(ana, "Traffic light", "Stop on red!").await
     })
 }
 
