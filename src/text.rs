@@ -321,7 +321,7 @@ mod tests {
         assert_eq!(pause_end(words, &snapshot).unwrap(), "Next round in 8 s.");
         snapshot.next_in = None;
         assert_eq!(pause_end(words, &snapshot), None);
-        let snapshot = view_model::tests::podium_after(snapshot, &[&[4, 3], &[0, 0]]);
+        let mut snapshot = view_model::tests::podium_after(snapshot, &[&[4, 3], &[0, 0]]);
         let over = news(words, News::MatchOver { won: true }, &snapshot, GameMode::Online);
         assert_eq!(
             over,
