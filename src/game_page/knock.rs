@@ -12,7 +12,7 @@ use yew::prelude::*;
 use super::copy_details::CopyDetailsAfterWait;
 use super::failed::Failed;
 use crate::browser::focus::PageFocus;
-use crate::browser::{clock, online, random};
+use crate::browser::{address, clock, online, random};
 use crate::driver::ReceptionDriver;
 use crate::pages::{Door, KnockingProps};
 use crate::storage::admission::{self, Admitted};
@@ -83,7 +83,10 @@ impl Component for KnockPage {
         if let Answer::Admitted(invitation) = answer {
             let is_approved = self.knocker.side().remark() == Some(&Remark::ApprovedByHost);
             let admitted = if is_approved { Admitted::ByHost } else { Admitted::Unasked };
-            admission::keep(invitation.room, admitted);
+            // A display is no player, and its admission must not count for one.
+            if !address::is_display() {
+                admission::keep(invitation.room, admitted);
+            }
             ctx.props().on_admitted.emit(invitation);
         }
         true

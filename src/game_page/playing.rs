@@ -300,10 +300,10 @@ impl Playing {
     }
 }
 
-/// Whether the host lists this player as connected.
+/// Whether another page has kept its link with this player long enough to answer a ping. The connection's status can't
+/// tell: a returning player counts as connected until the host's refusal arrives.
 fn is_accepted(snapshot: &Snapshot) -> bool {
-    matches!(snapshot.connection, Connection::Connected { .. })
-        && snapshot.player(snapshot.me).is_some_and(|me| me.connected)
+    snapshot.players.iter().any(|player| player.round_trip.is_some())
 }
 
 fn hosts_game(snapshot: &Snapshot) -> bool {

@@ -108,7 +108,7 @@ fn a_player_who_was_removed_while_away_gets_in_by_the_code_after_one_question() 
 fn one_tap_removes_a_player_and_keeps_a_private_window_out() -> Result<()> {
     run_test(async |testbed| {
         let [ana, pest] = &testbed.game(["Ana", "Pest"]).await?;
-        let private_window = testbed.player("Pest", Device::Desktop).await?;
+        let private_window = testbed.player("Private", Device::Desktop).await?;
 
         ana.lobby().await?.manage("Pest").await?;
         ana.browser().click(Role::Button, "Remove and replace the link").await?;
