@@ -39,7 +39,7 @@ const CONSOLE_TO_TITLE: &str =
 const PUBLIC_SERVER: &str = "<script>CONSOLE
     const send = fetch;
     window.fetch = (address, options) => send(`${address}`.replace('https://public.invalid/', 'SERVER'), options);
-    window.WebSocket = class {};</script>";
+    window.WebSocket = class { static OPEN = 1; };</script>";
 
 /// Makes the page that of a crawler or a hidden one, if its query says so.
 const NOBODY: &str = "if (location.search === '?robot')
