@@ -5,6 +5,7 @@
 use litemap::LiteMap;
 use seesaw_proof::chain::Element;
 use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::peer::Channel;
 
 use super::Replication;
 use crate::changes::{Changes, EntryKey};
@@ -70,14 +71,17 @@ pub(super) fn send(link: LinkId, state: &GameState, keys: &[EntryKey], out: &mut
                 counts.push(count);
             }
             if !counts.is_empty() {
-                Message::Counts { stage, counts }.send(link, out);
+                out.send_data(link, Channel::Live, &Message::Counts { stage, counts });
             }
         }
     }
 
     let running_round = running.map(|record| record.round);
-    let counts = keys.iter().copied().filter(|&(round, _)| Some(round) != running_round).collect();
-    message::send_delta(state.delta(&Changes { counts, ..Changes::default() }), link, out);
+    let is_of_other_round = |&(round, _): &EntryKey| Some(round) != running_round;
+    if keys.iter().any(is_of_other_round) {
+        let counts = keys.iter().copied().filter(is_of_other_round).collect();
+        message::send_delta(state.delta(&Changes { counts, ..Changes::default() }), link, out);
+    }
 }
 
 /// The stage, if a round runs in it.
