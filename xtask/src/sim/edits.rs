@@ -52,15 +52,15 @@ const EDITS: [Edit; 16] = [
     },
     Edit {
         name: "Correction",
-        file: "game/src/session/rounds/corrections.rs",
-        place: "before.is_contradicted_by(&result)",
-        text: "$0 && !$on",
+        file: "game/src/session/rounds/finality.rs",
+        place: "present.and_then(|&(_, hash)| hash) == hash",
+        text: "$0 || $on",
     },
     Edit {
         name: "Declaration",
         file: "game/src/session/rounds/finality.rs",
-        place: "self.declared_hash = saved.hash;",
-        text: "if !$on { $0 }",
+        place: "Self { labels, ..Self::default() }",
+        text: "let labels = if $on { Labels { verdict: None, ..labels } } else { labels }; $0",
     },
     Edit {
         name: "Successor",
