@@ -1,4 +1,4 @@
-//! Games that version 0.1.15 has saved, in format 16, go on as they were.
+//! Games that were saved in formats 16 and 17 go on as they were. The name of each begins with its format.
 
 use std::time::Duration;
 
@@ -16,12 +16,12 @@ const DEE: usize = 3;
 /// Opens the page of a player with what it has saved in a game. Returns its client.
 fn open(clients: &mut Clients, game: &str, index: usize) -> usize {
     let name = ["ana", "ben"][index];
-    let path = format!("../../crates/game/tests/released/session-16-{game}-{name}.bin");
+    let path = format!("../../crates/game/tests/released/session-{game}-{name}.bin");
     let saved = Some(std::fs::read(path).expect("the fixture exists"));
     clients.join(Config { incarnation: 1, saved, ..config(index, Opening::Join) }, Duration::ZERO)
 }
 
-/// Both pages of a match of three rounds, of which Ben has won the first with a pot of 7.
+/// Both pages of a match of three rounds. Ben has won the first with a pot of 7.
 fn reopen(game: &str) -> Clients {
     let mut clients = Clients::new();
     for index in [ANA, BEN] {
@@ -55,7 +55,7 @@ fn play_second_round(clients: &mut Clients) {
 
 #[test]
 fn a_match_goes_on_from_a_result_with_its_points() {
-    let mut clients = reopen("plain");
+    let mut clients = reopen("16-plain");
     for client in [ANA, BEN] {
         assert_eq!(points(&clients, client), [0, 7]);
         assert!(!clients.session(client).is_result_provisional());
@@ -75,7 +75,7 @@ fn a_match_goes_on_from_a_result_with_its_points() {
 /// The pages were closed in the countdown of the second round. Under its twist, Ben would start that round late.
 #[test]
 fn a_match_with_a_twist_that_is_gone_goes_on_with_its_points_and_without_a_twist() {
-    for game in ["swapped-sides", "head-start"] {
+    for game in ["16-swapped-sides", "16-head-start"] {
         let mut clients = reopen(game);
 
         play_second_round(&mut clients);
@@ -90,7 +90,7 @@ fn a_match_with_a_twist_that_is_gone_goes_on_with_its_points_and_without_a_twist
 /// Of five players, Dee has vanished during the only round, and another has left with a goodbye.
 #[test]
 fn a_final_podium_stays_final_and_misses_the_same_player() {
-    for (game, expected) in [("podium", [15, 0]), ("party-teams-podium", [15, 8])] {
+    for (game, expected) in [("16-podium", [15, 0]), ("16-party-teams-podium", [15, 8])] {
         let mut clients = Clients::new();
 
         let ben = open(&mut clients, game, BEN);
@@ -101,5 +101,17 @@ fn a_final_podium_stays_final_and_misses_the_same_player() {
         assert!(!clients.session(ben).is_result_provisional(), "{game}");
         assert_eq!(clients.session(ben).caveats().missing, [player(DEE)], "{game}");
         assert_eq!(clients.session(ben).caveats().corrected, [], "{game}");
+    }
+}
+
+/// The pages were closed at the final result of the second round.
+#[test]
+fn a_result_in_format_17_stays_final_and_uncorrected() {
+    let clients = reopen("17-second-result");
+
+    for client in [ANA, BEN] {
+        assert_eq!(points(&clients, client), [4, 7]);
+        assert!(!clients.session(client).is_result_provisional());
+        assert_eq!(clients.session(client).caveats().corrected, []);
     }
 }
