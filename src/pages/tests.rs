@@ -4,7 +4,10 @@ use core::cell::RefCell;
 use core::time::Duration;
 use std::rc::Rc;
 
+use game::result::MatchResult;
+use game::rules::Tally;
 use game::settings::Settings;
+use game::stage::RoundId;
 use game::team::Team;
 use game::{
     Admission, Control, GameProfile, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot,
@@ -131,13 +134,13 @@ fn snapshot(phase: Phase) -> Snapshot {
         settings: Settings::default(),
         match_no: 1,
         round: 1,
-        result: game::result::MatchResult::default(),
+        result: MatchResult::default(),
         players: vec![player(0, "Ana", 2, 4), player(1, "Ben", 5, 4)],
         away: game::Away::default(),
         contradicted: vec![],
         late: 0,
         pot: 7,
-        pressed: game::rules::Tally::default(),
+        pressed: Tally::default(),
         start: StartGate::Ready,
         next_in: None,
         awaits_host: false,
@@ -566,7 +569,14 @@ async fn a_spectator_has_no_paddles() {
 #[wasm_bindgen_test]
 async fn a_result_names_the_winner_and_what_was_won() {
     let winners = vec![PlayerId::from_random(1)];
-    let result = Shown::of(Phase::Result { winners, last: false }).await;
+    let mut shown = snapshot(Phase::Result { winners, last: false });
+    let tally =
+        |it: &PlayerSnapshot| (it.id, Tally { positive: it.positive, negative: it.negative });
+    let round = (RoundId { match_no: 1, round_no: 1 }, shown.players.iter().map(tally).collect());
+    shown.result = MatchResult::new(shown.settings, &[], [round]);
+
+    let result = Shown::at(shown).await;
+
     assert_eq!(result.text("h1"), "Ben wins round 1");
     assert_eq!(
         result.text(".why"),

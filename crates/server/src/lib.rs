@@ -3,7 +3,7 @@
 //! | path | response |
 //! | --- | --- |
 //! | `/peerjs` | the signalling WebSocket, with `PeerServer`'s protocol, and the relay |
-//! | `/peerjs/id` | a new random peer id |
+//! | `/peerjs/id` | a new random peer id, and the server's time |
 //! | `/peerjs/peers` | the registered peer ids, if the configuration allows it |
 //! | `/ice` | the ICE servers, with credentials for those that relay |
 //! | `/invite.json` | the addresses at which other machines on the local network can open the app |

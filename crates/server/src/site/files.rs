@@ -59,7 +59,7 @@ const PAGE_BYTES: u64 = 32 << 20;
 const ALL_PAGES_BYTES: usize = 96 << 20;
 
 /// The routes that pages request by relative URL, and that are therefore served below every folder.
-const BESIDE_PAGE: [&str; 2] = ["ice", "peerjs"];
+const BESIDE_PAGE: [&str; 3] = ["/ice", "/peerjs", "/peerjs/id"];
 
 /// The state of the handler.
 #[derive(Debug)]
@@ -94,7 +94,7 @@ pub(crate) async fn other_method(State(site): State<Arc<Site>>, request: Request
     if request.method() == Method::POST
         && request.uri().path().ends_with(seesaw_protocol::kept::ROUTE)
     {
-        return site.at_root(request).await;
+        return site.at_root(seesaw_protocol::kept::ROUTE, request).await;
     }
     StatusCode::METHOD_NOT_ALLOWED.into_response()
 }
@@ -151,9 +151,11 @@ impl Site {
             return Ok(to_folder(&request.uri));
         }
         if matches!(self.assets, Assets::Folder(..)) {
-            if BESIDE_PAGE.contains(&last_segment(&request.uri)) && !asks_for_page(&request.headers)
+            let own_route = BESIDE_PAGE.into_iter().find(|it| request.uri.path().ends_with(it));
+            if let Some(route) = own_route
+                && !asks_for_page(&request.headers)
             {
-                return Ok(self.at_root(Request::from_parts(request, Body::empty())).await);
+                return Ok(self.at_root(route, Request::from_parts(request, Body::empty())).await);
             }
             if let Some(response) = self.route(&target, &request).await? {
                 return Ok(response);
@@ -177,11 +179,10 @@ impl Site {
         Ok(response)
     }
 
-    /// Passes a request to the server's own routes, with its path reduced to the last segment.
-    async fn at_root(&self, mut request: Request) -> Response {
-        let route = last_segment(request.uri());
+    /// Passes a request to the server's own routes, with its path reduced to `route`.
+    async fn at_root(&self, route: &str, mut request: Request) -> Response {
         let query = request.uri().query();
-        let uri = format!("/{route}?{}", query.unwrap_or_default()).parse();
+        let uri = format!("{route}?{}", query.unwrap_or_default()).parse();
         *request.uri_mut() = uri.expect("its parts come from a valid URI");
         let Ok(response) = self.routes.clone().oneshot(request).await;
         response

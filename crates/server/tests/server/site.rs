@@ -286,6 +286,8 @@ async fn a_page_at_a_route_finds_the_servers_routes_beside_itself() {
     assert_eq!(client.json().await["type"], "OPEN");
     let ice = server.get("/site/poll/7/ice?", &[("Accept", "*/*")]).await;
     assert_eq!(crate::counter::json(&ice)["iceTransportPolicy"], "relay");
+    let time = server.get("/site/poll/peerjs/id?ts=1", &[("Accept", "*/*")]).await;
+    assert!(time.header(seesaw_protocol::signalling::TIME_HEADER).is_some(), "{time:?}");
     let post = async |path| request(server.address, "POST", path, &[]).await.status;
     assert_eq!(post("/site/poll/kept-rooms").await, 200, "it answers that it keeps no rooms");
     assert_eq!(post("/site/poll/7").await, 405);

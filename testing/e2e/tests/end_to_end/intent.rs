@@ -27,7 +27,7 @@ fn arrows_play_after_a_click_on_a_choice_and_move_it_for_a_keyboard_user() -> Re
         browser.fill(Role::Spinbutton, "Seconds", "15").await?;
         browser.type_characters("\u{e004}").await?;
         ana.press_all([Right]).await?;
-        ana.wait_for_text("In the last five seconds nobody sees the scores").await
+        ana.wait_for_text("Twists take turns").await
     })
 }
 
@@ -94,7 +94,8 @@ fn back_still_asks_after_the_link_was_replaced_and_keeps_the_new_link() -> Resul
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         let old = ben.browser().address().await?;
         start_match(players, 1, round_length::LONGEST).await?;
-        ana.browser().click_in_menu(Role::Button, "Replace the link").await?;
+        ana.browser().open_menu().await?;
+        ana.browser().click(Role::Button, "Replace the link").await?;
         ana.browser().click(Role::Button, "Replace it").await?;
         ben.wait_for_announcement("The game has a new link").await?;
         let new = ben.browser().address().await?;

@@ -134,6 +134,7 @@ mod slow {
                 ana.result().await?.next_round().await?;
                 ana.wait_for_text(&format!("Nobody scores in round {round}")).await?;
             }
+            ana.result().await?.to_the_podium().await?;
             tv.podium().await?;
 
             tv.inspect("9-tv-nine-rounds").await?;
