@@ -188,7 +188,8 @@ impl<T> RoomHandle<T> {
         self.0.me()
     }
 
-    /// The time since 1970 by the server's clock, for a deadline. Connected pages agree on it within 100 ms.
+    /// The time since 1970 by the server's clock, for a deadline. Connected pages agree on it within 100 ms,
+    /// unless the delays of their path's two directions differ by more than about 150 ms.
     ///
     /// A page measures that time whenever it reaches the server, and remembers how far its device is off. Until its first
     /// measurement, it takes its host's time, or alone its device's. Readings go back only when a wrong clock is corrected.

@@ -116,6 +116,28 @@ fn no_device_moves_the_time_of_a_page_that_has_measured_and_the_others_learn_tha
     }
 }
 
+/// The host's local time stands still while it sleeps, so it can't tell how old such an objection is.
+#[test]
+fn a_host_takes_no_time_from_an_objection_that_has_waited_for_the_end_of_its_sleep() {
+    let mut pages = strangers([NOON + HOUR, NOON]);
+    let [host, guest] = &mut pages;
+    let to_guest = host.link(1);
+    let to_host = guest.link(0);
+    guest.measure(NOON, Duration::ZERO);
+    host.deliver(to_guest, guest, to_host);
+    guest.clear();
+
+    guest.pass(SECOND + SECOND / 10);
+    guest.input(Input::Tick);
+    host.pass(SECOND / 10);
+    host.set_device(NOON + HOUR + 8 * SECOND);
+    guest.deliver(to_host, host, to_guest);
+
+    assert_eq!(host.session.time_offset_ms(), None);
+    meet(&mut pages, |_| ());
+    assert!(pages[0].session.time_offset_ms().is_some(), "a fresh objection counts");
+}
+
 #[test]
 fn pages_that_can_measure_only_whole_seconds_agree_all_the_same() {
     for early_ms in [[0, 0], [0, 990], [990, 0], [300, 700]] {

@@ -4,6 +4,8 @@
 //! pings. The guest follows, unless it knows better. Then it objects with what it knows, and the host takes that in as far
 //! as its own measurements allow.
 
+use core::time::Duration;
+
 use seesaw_protocol::time::{Instant, RoomTime};
 use serde::{Deserialize, Serialize};
 
@@ -27,8 +29,10 @@ pub(in crate::shared) struct Announcement {
 /// What a guest knows of the time, if that contradicts its host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(in crate::shared) struct Objection {
-    /// A local time of the host that had passed when the guest wrote this.
-    after: Instant,
+    /// The host's local time in the announcement that this answers.
+    announced_at: Instant,
+    /// At least so much time has passed between that announcement and this objection.
+    waited: Duration,
     interval: Interval,
     basis: Basis,
 }
@@ -65,9 +69,12 @@ impl Agreement {
         // If the objection was slow and so says little, the guest objects again to a fresh announcement.
         self.sent = None;
 
-        let Some(theirs) = time.on_arrival(now, objection.after, objection.interval) else {
+        if objection.announced_at < time.woke_at {
+            // The host's local time has stood still since, so the objection can be of any age.
             return;
-        };
+        }
+        let written_after = objection.announced_at + objection.waited;
+        let Some(theirs) = time.on_arrival(now, written_after, objection.interval) else { return };
         match (objection.basis, time.basis()) {
             (Basis::Measured, _) => {
                 let known = time.interval(now).unwrap_or(theirs);
@@ -149,7 +156,8 @@ impl Agreement {
             let waited = now.saturating_since(received_at);
             let own = Interval { earliest: time.at(now), latest: time.at(now) };
             let objection = Objection {
-                after: announcement.local + waited - waited / DRIFT_DIVISOR,
+                announced_at: announcement.local,
+                waited: waited.saturating_sub(waited / DRIFT_DIVISOR),
                 interval: measured.unwrap_or(own),
                 basis: time.basis(),
             };
