@@ -76,6 +76,9 @@ impl ClockChecker {
             if tab == host || session.state().host_term() != host_term || !settled {
                 continue;
             }
+            if self.awaits_first_sample(scene, page) {
+                continue;
+            }
             let by = difference(session.room_time(page.local(now)), right);
             // A relayed message takes two ways, each with its jitter.
             let network = &scene.env.network;
@@ -119,6 +122,19 @@ impl ClockChecker {
         answers.map(|&(_, sent_at, _)| sent_at).max()
     }
 
+    /// Whether a slow page still has to read the answer that gives its clock a first sample. A page forgets its pings
+    /// when it probes its host, as after a stall, so the answers that it reads first may be of no use.
+    fn awaits_first_sample(&self, scene: &Scene, page: &Tab) -> bool {
+        let now = scene.env.now();
+        page.workload().is_some_and(Workload::is_slow)
+            && page.running().is_some_and(|it| it.statistics(page.local(now)).clock_samples == 0)
+            && self.is_pinging(now, page.id())
+    }
+
+    fn is_pinging(&self, now: Moment, tab: TabId) -> bool {
+        self.pings[tab.index()].values().any(|&sent_at| now.since(sent_at) <= CLOCK_SETTLES)
+    }
+
     /// By how much a disturbance may have moved a clock without the guest knowing. Only a ping that was sent after the
     /// disturbance can show a step, and only a step that is longer than the delay of its answer.
     ///
@@ -136,9 +152,7 @@ impl ClockChecker {
         if let Some(quickest) = fresh.map(|&(.., took)| took).min() {
             return Some(quickest.saturating_sub(usual_round_trip));
         }
-        let is_pinging =
-            self.pings[tab.index()].values().any(|&sent_at| now.since(sent_at) <= CLOCK_SETTLES);
-        if is_pinging { None } else { Some(Duration::ZERO) }
+        if self.is_pinging(now, tab) { None } else { Some(Duration::ZERO) }
     }
 
     /// For how long the samples of a guest's clock have waited for a slow page or a narrow uplink at either end. Such a

@@ -29,6 +29,9 @@ const MAX_FINAL_ERROR: Duration = Duration::from_secs(3);
 
 const MAX_DISAGREEMENT: Duration = Duration::from_millis(100);
 
+/// The error of the room's clock, and a change of the host's time that is too small to be announced.
+const MAX_AVOIDABLE_DISAGREEMENT: Duration = Duration::from_millis(30);
+
 /// What one device knows of the time.
 #[derive(Debug)]
 pub(super) struct Device {
@@ -123,7 +126,9 @@ impl<T: Modelled> World<T> {
         self.check_error(tab, MAX_FINAL_ERROR)?;
         let Some((own, hosts)) = self.time_of(tab).zip(self.time_of(host)) else { return Ok(()) };
         let apart = own.abs_diff(hosts);
-        if apart > MAX_DISAGREEMENT {
+        // No exchange of messages reveals that a path is slower in one direction.
+        let undetectable = self.scene.env.network.asymmetry(tab, host) / 2;
+        if apart > MAX_DISAGREEMENT.max(undetectable + MAX_AVOIDABLE_DISAGREEMENT) {
             return Err(format!("shows a time that is {apart:?} from its host's"));
         }
         Ok(())
