@@ -1,6 +1,9 @@
 //! The page's address: reads it, changes it, and makes the links to games.
 
+use core::cell::Cell;
+
 use gloo::events::EventListener;
+use gloo::timers::callback::Timeout;
 use seesaw_protocol::invitation::Invitation;
 pub(crate) use seesaw_yew::shell::web::wants_relay;
 use wasm_bindgen::JsValue;
@@ -194,5 +197,14 @@ pub(crate) fn reload_if_server_responds() {
 pub(crate) fn listen(on_change: impl Fn() + Clone + 'static) -> [EventListener; 2] {
     // Most browsers fire both events when the person types another fragment. The back button fires `hashchange` only if
     // the fragments differ.
-    browser::listen(["hashchange", "popstate"], on_change)
+    let window = browser::window();
+    let on_fragment = on_change.clone();
+    let fragment = EventListener::new(&window, "hashchange", move |_| on_fragment());
+
+    // The guard against Back listens after this listener, and may correct the address.
+    let pending = Cell::new(None);
+    let entry = EventListener::new(&window, "popstate", move |_| {
+        pending.set(Some(Timeout::new(0, on_change.clone())));
+    });
+    [fragment, entry]
 }

@@ -7,7 +7,7 @@
 use core::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use gloo::events::{EventListener, EventListenerOptions};
+use gloo::events::EventListener;
 use wasm_bindgen::JsValue;
 
 use crate::browser;
@@ -42,12 +42,9 @@ impl BackGuard {
         state.guard();
 
         let shared = Rc::clone(&state);
-        // The address must be right again before the app's own listener reads it.
-        let options = EventListenerOptions::run_in_capture_phase();
-        let _back =
-            EventListener::new_with_options(&browser::window(), "popstate", options, move |_| {
-                shared.handle_navigation(&on_back);
-            });
+        let _back = EventListener::new(&browser::window(), "popstate", move |_| {
+            shared.handle_navigation(&on_back);
+        });
         let shared = Rc::clone(&state);
         let _gestures = browser::listen(browser::GESTURES, move || shared.guard());
         Self { state, _back, _gestures }
