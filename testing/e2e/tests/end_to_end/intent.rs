@@ -94,8 +94,7 @@ fn back_still_asks_after_the_link_was_replaced_and_keeps_the_new_link() -> Resul
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         let old = ben.browser().address().await?;
         start_match(players, 1, round_length::LONGEST).await?;
-        ana.browser().open_menu().await?;
-        ana.browser().click(Role::Button, "Replace the link").await?;
+        ana.browser().click_in_menu(Role::Button, "Replace the link").await?;
         ana.browser().click(Role::Button, "Replace it").await?;
         ben.wait_for_announcement("The game has a new link").await?;
         let new = ben.browser().address().await?;

@@ -49,10 +49,12 @@ fn three_browsers_and_a_television_show_the_same_numbers_after_a_player_has_left
             page.result().await?.wait_for_heading("Team Fox wins round 1").await?;
             check_texts(page, ".line-up strong", &["3", "2.5"]).await?;
         }
+        ana.result().await?.next_round().await?;
         wait_for_round(&players[..3]).await?;
         for player in [ana, ben, cid] {
             player.press_alternately(3).await?;
         }
+        ana.result().await?.to_the_podium().await?;
 
         for page in pages {
             page.podium().await?.wait_for_heading("Team Fox wins the match").await?;

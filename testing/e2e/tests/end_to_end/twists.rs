@@ -44,7 +44,11 @@ fn one_key_follows_the_arrow_without_a_foul() -> Result<()> {
 fn the_light_leaves_the_character_of_a_small_phone_free() -> Result<()> {
     run_test(async |testbed| {
         let [ana, _ben] = &testbed.game(["Ana", "Ben"]).await?;
-        start_on_small_phone(ana, "Traffic light", "Stop on red!").await
+        start_on_small_phone(ana, "Traffic light", "Stop on red!").await?;
+
+        ana.browser().set_viewport(Viewport { width: 360, height: 640, touch: true }).await?;
+
+        until_page(ana, SIGNAL_IS_CLEAR).await
     })
 }
 
