@@ -237,6 +237,7 @@ async fn measure(testbed: &Testbed) -> Result<(Vec<Side>, f64)> {
             newcomer.browser().kill()?;
         }
     }
+    ben.browser().add_preload_script(WATCH).await?;
     for page in [&ana, &ben] {
         page.browser().add_preload_script(METER).await?;
     }
