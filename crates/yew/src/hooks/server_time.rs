@@ -22,7 +22,7 @@ const OFFSET_KEY: &str = "seesaw.time-offset";
 /// A route that every `PeerServer` has, below its base path.
 const ID_ROUTE: &str = "/peerjs/id";
 
-/// The first request may have to open a connection, which makes it less exact than the second.
+/// One request may be slow and so inexact, because it opens a connection or because the page is frozen meanwhile.
 const REQUESTS: usize = 2;
 
 pub(super) fn remembered_offset_ms() -> Option<i64> {

@@ -17,6 +17,9 @@ const START: Duration = Duration::from_hours(500_000);
 /// How far a wall clock can be off, in milliseconds: not at all, a little, an hour or a year.
 const ERRORS_MS: [i64; 7] = [0, 0, 300, -4_000, 3_600_000, -3_600_000, 31_536_000_000];
 
+/// How many requests the browser's shell sends for one measurement, each after the answer to the one before.
+const REQUESTS: u8 = 2;
+
 /// The most that a request for the time, or its answer, takes.
 const MAX_LEG_MS: u64 = 400;
 
@@ -40,6 +43,7 @@ pub(super) struct Device {
     precision: Option<Duration>,
     remembered_offset_ms: Option<i64>,
     has_server: bool,
+    requests_left: u8,
 }
 
 impl Device {
@@ -50,6 +54,7 @@ impl Device {
             precision: rng.pick(&[exact, exact, coarse, coarse, None]),
             remembered_offset_ms: None,
             has_server: false,
+            requests_left: 0,
         }
     }
 
@@ -76,15 +81,26 @@ impl<T: Modelled> World<T> {
         let now = self.scene.env.now();
         let device = &mut self.devices[tab.index()];
         let page = &mut self.scene.tabs[tab];
-        let asked_at = page.local(now);
-        let life = page.lives();
+        let local = page.local(now);
         let Some(session) = page.session_mut() else { return };
-        let has_jumped = session.set_wall_clock(asked_at, device.wall_ms(now));
+        let has_jumped = session.set_wall_clock(local, device.wall_ms(now));
         let had_server = device.has_server;
         device.has_server = session.room().has_server();
-        let is_due = device.has_server && (has_jumped || !had_server);
-        let Some(precision) = device.precision.filter(|_| is_due) else { return };
+        if device.has_server && (has_jumped || !had_server) {
+            device.requests_left = REQUESTS;
+            self.ask_for_time(tab);
+        }
+    }
 
+    fn ask_for_time(&mut self, tab: TabId) {
+        let device = &mut self.devices[tab.index()];
+        let Some(precision) = device.precision else { return };
+        let Some(requests_left) = device.requests_left.checked_sub(1) else { return };
+        device.requests_left = requests_left;
+
+        let now = self.scene.env.now();
+        let asked_at = self.scene.tabs[tab].local(now);
+        let life = self.scene.tabs[tab].lives();
         let env = &mut self.scene.env;
         let read_at = now + env.rng.millis(1, MAX_LEG_MS);
         let time = true_time(read_at);
@@ -113,6 +129,7 @@ impl<T: Modelled> World<T> {
         if let Some(offset_ms) = offset_ms.flatten() {
             self.devices[tab.index()].remembered_offset_ms = Some(offset_ms);
         }
+        self.ask_for_time(tab);
         self.resume(tab);
     }
 
