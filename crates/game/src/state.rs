@@ -112,16 +112,18 @@ impl GameState {
     }
 
     /// Whether the player counts in the scores of the match. A removed player does not, unless the match was over by
-    /// then.
+    /// then. A player whom only the stage names does count, because a stage can arrive before its members.
     #[must_use]
     pub fn is_scored(&self, player: PlayerId) -> bool {
-        let is_on_podium = |record: &StageRecord| {
-            matches!(record.stage, Stage::Podium { .. }) && !record.excluded.contains(&player)
-        };
-        self.is_member(player) || (self.remembers(player) && self.stage().is_some_and(is_on_podium))
+        match self.stage() {
+            Some(record) if matches!(record.stage, Stage::Podium { .. }) => {
+                self.is_member(player) || !record.excluded.contains(&player)
+            }
+            _ => !self.is_removed(player),
+        }
     }
 
-    /// The players who are [scored](Self::is_scored), in order of arrival.
+    /// The known players who are [scored](Self::is_scored), in order of arrival.
     pub(crate) fn scored_players(&self) -> Vec<PlayerId> {
         let keys = self.room.member_keys();
         let scored = keys.iter().copied().filter(|&player| self.is_scored(player));
@@ -249,10 +251,11 @@ impl GameState {
         tallies
     }
 
-    /// Whether the presses of a replica in a round count: its player is scored, and it has not contradicted itself.
+    /// Whether the presses of a replica in a round count: its player is known and scored, and it has not contradicted
+    /// itself.
     pub(crate) fn is_counted(&self, round: RoundId, replica: Replica) -> bool {
-        let round = self.rounds.get(&round);
-        self.is_scored(replica.player) && !round.is_some_and(|round| round.is_contradicted(replica))
+        let is_contradicted = self.rounds.get(&round).is_some_and(|it| it.is_contradicted(replica));
+        self.remembers(replica.player) && self.is_scored(replica.player) && !is_contradicted
     }
 
     /// The rounds in which anybody has made a commitment, in order.

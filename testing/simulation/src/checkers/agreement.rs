@@ -290,9 +290,8 @@ impl Scores {
         let mut scores = Self::default();
         let Some(record) = state.stage() else { return scores };
         let Stage::Podium { last } = record.stage else { return scores };
-        let is_scored = |player| !(state.is_removed(player) && record.excluded.contains(&player));
-        let members = record.teams.iter().copied();
-        let members = members.filter(|&(player, _)| state.remembers(player) && is_scored(player));
+        let is_scored = |player| state.is_member(player) || !record.excluded.contains(&player);
+        let members = record.teams.iter().copied().filter(|&(player, _)| is_scored(player));
         scores.members = record.settings.teams().then(|| members.collect());
         let counts = |round: &RoundId| round.match_no == match_no && round.round_no <= last;
         for round in state.rounds().filter(counts) {

@@ -3,14 +3,16 @@
 use seesaw_protocol::handshake::Side;
 
 use super::{
-    MICRO, Play, ROUND, SECOND, Script, calling, hello, presses, record, renaming, replica, term,
-    writer,
+    MICRO, Play, ROUND, SECOND, Script, calling, hello, player, presses, record, removal, renaming,
+    replica, term, writer,
 };
 use crate::commitment::SealHash;
 use crate::delta::Delta;
 use crate::message::{Message, Verdict};
-use crate::stage::Stage;
-use crate::{Control, GameState, Phase, limits};
+use crate::settings::Settings;
+use crate::stage::{Stage, StageRecord};
+use crate::team::Team;
+use crate::{Control, Direction, GameState, Phase, limits};
 use seesaw_room::count;
 
 #[test]
@@ -82,4 +84,48 @@ fn a_host_declares_no_result_before_the_last_part_of_a_catch_up() {
         script.receive(guest, Message::Push { delta: Delta::default(), last });
         assert_eq!(script.session.is_result_provisional(), !last);
     }
+}
+
+/// A guest who knows `members` players, at a stage in which player 2 is the idle partner of player 0.
+fn guest_beside_idle_player(members: u64, stage: Stage, excluded: &[u64]) -> Script {
+    let mut script = Script::guest(1, members);
+    let mut pressed = writer(replica(0), 1);
+    pressed.press(Direction::Left);
+    pressed.press(Direction::Right);
+    script.merge(&pressed.entries());
+    let mut record = StageRecord {
+        settings: Settings::default().with_teams(true),
+        teams: [(player(0), Team::Left), (player(1), Team::Right), (player(2), Team::Left)].into(),
+        excluded: excluded.iter().copied().map(player).collect(),
+        ..record(1, stage)
+    };
+    record.mark_idle(player(2), 1);
+    script.merge(&calling(record));
+    script
+}
+
+/// A host that steps down gets its new host's stage before the members of the other group. Without that head, its scores
+/// could match an outdated verdict.
+#[test]
+fn a_teams_score_does_not_change_when_its_idle_player_becomes_known() {
+    for stage in [Stage::Result, Stage::Podium { last: 1 }] {
+        let before = guest_beside_idle_player(2, stage.clone(), &[]).snapshot();
+        let after = guest_beside_idle_player(3, stage, &[]).snapshot();
+
+        assert_eq!(before.result.per_head(), [500_000, 0]);
+        assert_eq!(before.result, after.result);
+        assert_eq!(before.players.len(), 2, "a player without a name is not listed");
+    }
+}
+
+#[test]
+fn an_idle_player_whom_the_podium_excludes_is_no_head_whether_known_or_not() {
+    let podium = Stage::Podium { last: 1 };
+    let unknown = guest_beside_idle_player(2, podium.clone(), &[2]);
+    let mut known = guest_beside_idle_player(3, podium, &[2]);
+
+    known.merge(&removal(2));
+
+    assert_eq!(unknown.snapshot().result.per_head(), [1_000_000, 0]);
+    assert_eq!(unknown.snapshot().result, known.snapshot().result);
 }
