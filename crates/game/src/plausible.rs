@@ -18,11 +18,10 @@ pub(crate) fn is_stage_possible(record: &StageRecord, now: Option<RoomTime>) -> 
         return false;
     }
 
-    let is_too_far = |at: RoomTime, max_ahead| now.is_some_and(|now| at > now + max_ahead);
-    let is_deadline_possible = record
-        .next_at
-        .is_none_or(|at| record.stage.is_pause() && !is_too_far(at, limits::DEADLINE_AHEAD));
-    if !is_deadline_possible {
+    if record.next_at.is_some() && !record.stage.is_pause() {
+        return false;
+    }
+    if now.is_some_and(|now| has_impossible_deadline(record, now)) {
         return false;
     }
 
@@ -44,6 +43,11 @@ pub(crate) fn is_stage_possible(record: &StageRecord, now: Option<RoomTime>) -> 
 /// Whether a round that was called by `now` can start at `starts_at`.
 pub(crate) fn is_start_possible(starts_at: RoomTime, now: RoomTime) -> bool {
     starts_at <= now + limits::START_AHEAD
+}
+
+/// Whether a pause ends later than any that was called by `now`.
+pub(crate) fn has_impossible_deadline(record: &StageRecord, now: RoomTime) -> bool {
+    record.next_at.is_some_and(|deadline| deadline > now + limits::DEADLINE_AHEAD)
 }
 
 #[cfg(test)]

@@ -146,6 +146,11 @@ impl Rounds {
             return None;
         }
 
+        if plausible::has_impossible_deadline(&record, context.room_time()) {
+            // An earlier host had another time. The guests would refuse the whole stage for this deadline.
+            record.next_at = Some(context.room_time() + limits::HOST_TIMEOUT);
+        }
+
         record.term = state.host_term()?;
         self.step = self.step.saturating_add(1);
         record.step = self.step;

@@ -15,10 +15,10 @@ use seesaw_protocol::time::{Instant, RoomTime};
 use super::calls::may_call_automatically;
 use super::waits::Waits;
 use super::{Context, Event, Rounds, stages};
-use crate::limits;
 use crate::message::{Message, Report, Vote};
 use crate::stage::{RoundId, Stage, StageRecord};
 use crate::state::GameState;
+use crate::{limits, plausible};
 use seesaw_room::LinkId;
 use seesaw_room::Outbox;
 use seesaw_room::Role;
@@ -80,7 +80,7 @@ enum Step {
     /// The pause ends.
     End,
     /// The pause ends after [`limits::HOST_TIMEOUT`], because only the host is not ready. Or an earlier host
-    /// set a deadline that is too far away, while this player could not read the game's clock yet.
+    /// set a deadline that is too far away, and this player had no trusted time to check it with.
     SetDeadline,
     /// The deadline is cleared, because a player other than the host is no longer ready, or because the pause ends
     /// only by hand.
@@ -250,10 +250,15 @@ impl Rounds {
             return record.next_at.is_some().then_some(Step::ClearDeadline);
         }
 
+        let now = context.room_time();
+        if plausible::has_impossible_deadline(record, now) {
+            // This comes before the votes, because a pause that they end may still have to wait for absent players.
+            return Some(Step::SetDeadline);
+        }
+
         let players = stages::present_players(context.state(), context.presence());
         let mut not_ready = players.clone();
         not_ready.retain(|&player| !self.is_ready(player, context.state()));
-        let now = context.room_time();
         let waits = &self.votes.waits;
         let all_are_ready = not_ready.is_empty() && !players.is_empty();
         if all_are_ready && waits.newcomer_until(now).is_none() && !waits.is_menu_open() {
@@ -269,8 +274,6 @@ impl Rounds {
             begins_with_deadline(record) && !self.is_pause_on_hold(context.state());
         match record.next_at {
             None => awaits_only_idle_host.then_some(Step::SetDeadline),
-            // An earlier host has set a deadline that is impossibly far away.
-            Some(deadline) if deadline > now + limits::DEADLINE_AHEAD => Some(Step::SetDeadline),
             Some(_) if !awaits_only_idle_host && !settings_need_deadline => {
                 Some(Step::ClearDeadline)
             }

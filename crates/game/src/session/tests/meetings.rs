@@ -74,6 +74,25 @@ fn a_host_does_not_call_an_impossible_start_again() {
 }
 
 #[test]
+fn a_host_does_not_call_an_impossible_deadline_again() {
+    for (ahead, expected) in [
+        (limits::DEADLINE_AHEAD, limits::DEADLINE_AHEAD),
+        (limits::DEADLINE_AHEAD + MICRO, limits::HOST_TIMEOUT),
+    ] {
+        let mut owners = Owners::new(0, 2);
+        let now = owners.room.view().clock.shared(owners.room.now);
+        let next_at = Some(now + ahead);
+        owners.merge(&calling(StageRecord { step: 0, next_at, ..record(1, Stage::Result) }));
+
+        let event =
+            Rounds::new(owners.room.now, Labels::default()).call_again(&owners.rounds_context());
+
+        let Some(Event::Call(called)) = event else { panic!("{event:?}") };
+        assert_eq!(called.next_at, Some(now + expected));
+    }
+}
+
+#[test]
 fn the_teams_of_an_earlier_match_are_not_taken_over() {
     assert_eq!(meet(NEXT_MATCH, Duration::ZERO), None);
 }

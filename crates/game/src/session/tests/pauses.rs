@@ -61,6 +61,23 @@ fn neither_the_podium_nor_the_lobby_is_called_with_the_deadline_of_a_result() {
     }
 }
 
+/// The votes would end the pause, but it can't end yet.
+#[test]
+fn a_host_replaces_an_impossible_deadline_even_if_everybody_is_ready() {
+    let mut script = Script::host(2);
+    script.lose(1);
+    script.skip_to(ROUND, Stage::Result);
+    script.control(Control::Ready(true));
+    let now = script.session.room_time(script.now);
+    let held = script.session.state().stage().unwrap().clone();
+
+    let next_at = Some(now + limits::DEADLINE_AHEAD + SECOND);
+    script.merge(&calling(StageRecord { next_at, ..held }));
+    script.act(Action::Deciding(false));
+
+    assert_eq!(deadline(&script), Some(now + limits::HOST_TIMEOUT));
+}
+
 #[test]
 fn a_host_who_changes_the_settings_gets_its_whole_time_again() {
     let mut script = Script::host(2);
