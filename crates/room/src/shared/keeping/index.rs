@@ -123,9 +123,14 @@ impl<D: State> PieceIndex<D> {
         let mut space = SMALL_PIECE_BYTES.saturating_sub(changes_weight);
 
         // A value that is overwritten again and again stays in a tiny piece, which each write replaces.
-        if self.weight() + changes_weight > value.weight() {
+        let excess = (self.weight() + changes_weight).saturating_sub(value.weight());
+        if excess > 0 {
             let mut allowance = TAKE_OVER_BYTES.min(space);
             for (id, piece) in self.merged().rev().filter(|(id, _)| is_free(*id)) {
+                if piece.weight > excess + allowance {
+                    // Too much of this piece would be left, even if it held all the removed data.
+                    continue;
+                }
                 let Some(pruned) = value.prune(&piece.delta, allowance) else { continue };
                 let live_weight = V::weigh(&pruned);
                 if live_weight < piece.weight {
