@@ -146,6 +146,8 @@ pub(super) struct Page<V: Value, M> {
 
 struct Storage {
     save_slot: Slot,
+    /// The pairs of a member and its person that this page has last saved.
+    saved_people: Vec<(PlayerId, PlayerId)>,
     /// Only a kept room has one.
     adapter: Option<Rc<StoreAdapter>>,
 }
@@ -209,7 +211,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             engine: RefCell::new(Engine::new(session, transport)),
             is_editing: Cell::new(false),
             platform: RefCell::new(Platform::new(storage_id, keys, on_incoming)),
-            storage: RefCell::new(Some(Storage { save_slot, adapter })),
+            storage: RefCell::new(Some(Storage { save_slot, saved_people: setup.people, adapter })),
             alarm: RefCell::new(Alarm::new(on_alarm)),
             queue: RefCell::default(),
             pending_frame: RefCell::default(),
@@ -503,10 +505,21 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             tab::forget_member(self.storage_id);
             self.storage.take();
         }
-        if self.storage.borrow().is_some() {
-            saves::save_people(self.storage_id, self.engine.borrow().session().people());
-        }
+        self.save_people();
         self.on_status.emit(status.connection);
+    }
+
+    /// Saves who the members are, unless that is saved already. The status changes twice with every edit, and writing to
+    /// the browser's storage takes longer than the edit.
+    fn save_people(&self) {
+        let mut storage = self.storage.borrow_mut();
+        let Some(storage) = storage.as_mut() else { return };
+        let engine = self.engine.borrow();
+        let people = engine.session().people();
+        if storage.saved_people != people {
+            saves::save_people(self.storage_id, people);
+            storage.saved_people = people.to_vec();
+        }
     }
 
     /// Says goodbye when the page is unloaded or enters the back/forward cache.
