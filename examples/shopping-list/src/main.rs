@@ -73,8 +73,10 @@ fn Row(props: &RowProps) -> Html {
         let is_checked = event.target_unchecked_into::<HtmlInputElement>().checked();
         list.items[id].is_done.set(is_checked);
     });
-    let up = room.edit_callback(move |list, _| {
-        if let Some(index @ 1..) = list.items.index_of(id) {
+    let up = room.edit_callback(move |list, event: MouseEvent| {
+        // The second click of a double tap hits the row that has moved down, and would move it back.
+        let is_repeat = event.detail() > 1;
+        if !is_repeat && let Some(index @ 1..) = list.items.index_of(id) {
             list.items.move_to(id, index - 1);
         }
     });

@@ -73,6 +73,20 @@ fn no_button_moves_when_a_row_is_removed_or_returns() -> Result<()> {
 }
 
 #[test]
+fn a_double_tap_on_up_does_not_cancel_itself() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = list_of_three(testbed).await?;
+        let [x, y] = places(&ana).await?["Move oil up"];
+
+        ana.browser().double_click_at((x.unsigned_abs() + 5, y.unsigned_abs() + 5)).await?;
+
+        // The new item shows that both clicks have been handled.
+        ana.add("rice").await?;
+        ana.wait_for_items(&["tea", "oil", "jam", "rice"]).await
+    })
+}
+
+#[test]
 fn the_keyboards_focus_follows_a_moved_row_and_outlives_a_removed_one() -> Result<()> {
     run_test(async |testbed| {
         let ana = list_of_three(testbed).await?;
