@@ -15,8 +15,8 @@ pub enum Error {
     /// The state would grow beyond [`STATE_BYTES`](limits::STATE_BYTES).
     #[error("the shared state would be larger than {} bytes", limits::STATE_BYTES)]
     StateTooLarge,
-    /// The message is longer than [`MESSAGE_BYTES`](limits::MESSAGE_BYTES).
-    #[error("the message is longer than {} bytes", limits::MESSAGE_BYTES)]
+    /// The ephemeral message or the presence value is longer than [`MESSAGE_BYTES`](limits::MESSAGE_BYTES).
+    #[error("the message or presence value is longer than {} bytes", limits::MESSAGE_BYTES)]
     MessageTooLarge,
     /// Other pages could not decode the value, or would get another one. In a register that happens to `Some(None)`.
     /// [`State`](super::State) lists the causes in a lattice or an ephemeral message.

@@ -150,6 +150,10 @@ impl<T: Shared + 'static> RoomHandle<T> {
     /// Replaces the state, for everybody, with a [backup](Self::backup) of this or another room. Like any edit, a
     /// restore removes only what this page has seen. It is one step to undo, even if it changes nothing.
     ///
+    /// A backup of this room is merged first, as if a friend had sent it. So an undo keeps the backup's changes that
+    /// this page had not received, and later changes that this page has not received win over the backup. To roll a
+    /// room back, restore while connected.
+    ///
     /// # Errors
     ///
     /// The backup is [invalid](Error::InvalidBackup) or too large, or this page is no longer in the room. Nothing has
