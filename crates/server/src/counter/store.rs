@@ -3,6 +3,7 @@
 use std::fs::{File, Metadata, OpenOptions, remove_file, rename};
 use std::io;
 use std::iter::successors;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
 use redb::backends::FileBackend;
@@ -58,8 +59,10 @@ impl UnusableStore {
 pub(crate) fn open(path: &Path, log_bytes: usize) -> Result<(DiskStore, Vec<Pair>), UnusableStore> {
     let files = StoreFiles::at(path);
     files.claim_log().map_err(UnusableStore::at(path))?;
-    files.check_old_store().map_err(UnusableStore::at(path))?;
-    let opened = Store::open(files, Uuid::new_v4().as_u128(), log_bytes);
+    let opened = catch_damage(|| {
+        files.check_old_store()?;
+        Store::open(files, Uuid::new_v4().as_u128(), log_bytes)
+    });
     let (store, pairs) = opened.map_err(UnusableStore::at(path))?;
     if store.has_ignored_record() {
         warn!(store = %path.display(), "{IGNORED_RECORD}");
@@ -82,7 +85,17 @@ pub(super) fn free_space(_: &Path) -> u64 {
 /// Reads an existing store, which a server may have open.
 pub(crate) fn read(path: &Path) -> Result<Snapshot, UnusableStore> {
     let files = StoreFiles::at(path);
-    files.check_old_store().and_then(|()| snapshot(&files)).map_err(UnusableStore::at(path))
+    let read = catch_damage(|| {
+        files.check_old_store()?;
+        snapshot(&files)
+    });
+    read.map_err(UnusableStore::at(path))
+}
+
+/// Runs `work`, and turns a panic into [`StoreError::Damaged`], because redb can panic on a damaged file.
+fn catch_damage<T>(work: impl FnOnce() -> Result<T, StoreError>) -> Result<T, StoreError> {
+    let unreadable = |_| Err(redb::Error::Corrupted("a page can't be read".to_owned()).into());
+    catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(unreadable)
 }
 
 /// All files that the store at `path` may have.

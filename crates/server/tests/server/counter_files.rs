@@ -71,6 +71,23 @@ async fn an_export_of_a_damaged_or_wiped_store_keeps_the_last_backup() {
     refuses(&folder, NIGHTLY, "with `counter import`, or move the backup aside", "backup").await;
 }
 
+/// redb panics on a page of an unknown kind.
+#[tokio::test]
+async fn a_store_with_overwritten_pages_is_refused_with_a_way_out() {
+    let folder = Folder::new();
+    stop(count(&folder, 1).await).await;
+    folder.run(NIGHTLY).await.expect("the store is whole");
+    let mut bytes = fs::read(folder.path("store")).expect("it exists");
+    bytes[4_096..].fill(0x55);
+    fs::write(folder.path("store"), bytes).expect("it is writable");
+
+    for words in [NIGHTLY, "counter verify --store=store", "--port=0 --store=store"] {
+        refuses(&folder, words, "move it away, and import a backup", "backup").await;
+    }
+    let import = folder.shell(IMPORT, []).await;
+    assert!(import.is_err_and(|error| error.contains("move it away")));
+}
+
 #[tokio::test]
 async fn a_new_store_that_has_outgrown_the_lost_one_keeps_the_backup_and_both_counts_are_merged() {
     let folder = Folder::new();
