@@ -120,6 +120,12 @@ impl NamePattern {
             parts.try_fold(middle, |rest, it| rest.get(after(rest, it)?..)).is_some()
         })
     }
+
+    /// Whether a name that starts with `prefix` can match this pattern.
+    pub(crate) fn admits_prefix(&self, prefix: &str) -> bool {
+        let first = self.0.split('*').next().unwrap_or_default();
+        first.starts_with(prefix) || prefix.starts_with(first)
+    }
 }
 
 /// The version of a node's program, as shown to operators. It is truncated to 32 bytes, and characters other than

@@ -217,6 +217,12 @@ impl Node {
             || self.configured.contains(counter)
     }
 
+    /// Whether the name of a counter that is made on demand can start with `prefix`.
+    #[must_use]
+    pub fn has_pattern_for(&self, prefix: &str) -> bool {
+        self.patterns.iter().any(|pattern| pattern.admits_prefix(prefix))
+    }
+
     /// Whether counting on this name would make a counter, or bring a retired one back.
     ///
     /// # Errors

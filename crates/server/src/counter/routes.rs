@@ -220,7 +220,7 @@ async fn list(
             let is_selected =
                 |name: &&CounterName| name.as_str().starts_with(&prefix) && name.as_str() > &*after;
             let names: BTreeSet<_> = counting.counter.names().iter().filter(is_selected).collect();
-            if names.is_empty() {
+            if names.is_empty() && counting.counter.node().has_pattern_for(&prefix) {
                 // The request can only mean private counters, so an empty list would be a wrong answer.
                 return Err(Problem::PrivateList);
             }

@@ -115,6 +115,9 @@ async fn a_list_fails_with_a_wrong_secret_or_if_it_could_only_have_private_count
         ("after=world", None, 401),
         ("", None, 200),
         ("prefix=wo", None, 200),
+        ("prefix=pa", None, 401),
+        ("prefix=page-tea", None, 401),
+        ("prefix=shop-", None, 200),
         ("", Some("Basic YW5hOnRlYQ=="), 200),
         ("names=page-a", Some("Bearer of a proxy"), 200),
         ("prefix=page-", Some(OWNER[0].1), 200),
@@ -122,6 +125,20 @@ async fn a_list_fails_with_a_wrong_secret_or_if_it_could_only_have_private_count
         let headers = Vec::from_iter(login.map(|login| ("Authorization", login)));
         let list = blog.ask(&format!("GET /counters?{query}"), &headers, "").await;
         assert_eq!(list.status, status, "{query} with {login:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_server_without_private_counters_answers_with_an_empty_list() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let store = format!("--store={}", folder.path().join("counter").display());
+    let (_process, address) = start_with(&[&store, "--counters=world"]).await;
+
+    for target in ["/counters?prefix=page-", "/counters?after=world"] {
+        let list = try_request(address, "GET", target, &[], "").await.expect("the server responds");
+
+        assert_eq!(list.status, 200, "{target}");
+        assert_eq!(json(&list)["counters"], json!([]), "{target}");
     }
 }
 
