@@ -66,6 +66,12 @@ impl Backup {
         {
             return Err(unwritten(&self.path, Fault::Unseen));
         }
+        if history.is_empty() && matches!(self.earlier, Earlier::WithoutHistory) {
+            eprintln!(
+                "the store has no history yet, so each backup keeps the earlier one; if its server is older than this \
+                 program, restart that server"
+            );
+        }
         let written = transact(&self.database, |tables| tables.join_history(history));
         written.map(drop).map_err(|fault| unwritten(&self.path, fault))
     }

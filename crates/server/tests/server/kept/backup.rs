@@ -139,6 +139,19 @@ async fn a_backup_of_version_0_1_15_is_kept_once_and_the_next_one_is_guarded() {
     super::check_released_rooms(&folder.start(&[]).await).await;
 }
 
+#[tokio::test]
+async fn the_backups_of_a_released_server_say_how_to_stop_them_from_piling_up() {
+    let folder = Folder::new();
+    fs::copy("tests/released/rooms/store", folder.path("rooms")).expect("it exists");
+    let nightly = format!("seesaw-server rooms back-up {FILE} --replace copy 2>&1");
+
+    let first = folder.shell(&nightly, []).await.expect("it succeeds");
+    let second = folder.shell(&nightly, []).await.expect("it succeeds");
+
+    assert_eq!(first, "rooms in copy: 2\n");
+    assert!(second.contains("restart that server"), "{second}");
+}
+
 #[cfg(unix)]
 #[tokio::test]
 async fn a_replaced_backup_keeps_its_owner_group_and_mode() {
