@@ -201,6 +201,13 @@ impl Build {
 
     /// Copies an app over what is there. Its worker waits for the server even on a busy machine.
     pub(crate) fn upload(&self, app: &Path) -> Result<()> {
+        // A plain build has no compressed copies, and the server takes those of the last two seconds for current ones.
+        for entry in fs::read_dir(&self.0).into_iter().flatten() {
+            let path = entry?.path();
+            if path.extension().is_some_and(|it| it == "br" || it == "gz") {
+                fs::remove_file(path)?;
+            }
+        }
         copy_folder(app, &self.0)?;
         let worker = fs::read_to_string(app.join("sw.js"))?;
         self.replace("sw.js", &format!("{LONG_TIMEOUTS}{worker}"))
