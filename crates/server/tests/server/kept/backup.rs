@@ -139,6 +139,7 @@ async fn a_backup_of_version_0_1_15_is_kept_once_and_the_next_one_is_guarded() {
     super::check_released_rooms(&folder.start(&[]).await).await;
 }
 
+#[cfg(unix)]
 #[tokio::test]
 async fn the_backups_of_a_released_server_say_how_to_stop_them_from_piling_up() {
     let folder = Folder::new();
