@@ -193,7 +193,7 @@ async fn three_nodes(path: &Path, nats: &Path, pages: usize) -> Result<Value> {
     let url = format!("--nats=nats://{}", bus.address);
     let folders = [tempdir()?, tempdir()?, tempdir()?, tempdir()?];
     let programs: [Program; 4] =
-        folders.each_ref().map(|it| ours(path, it, &[OPTIONS[0], OPTIONS[1], &url]));
+        folders.each_ref().map(|it| ours(path, it, &[&OPTIONS[..], &[&url]].concat()));
     let nodes = [programs[0].start()?, programs[1].start()?, programs[2].start()?];
     for node in &nodes {
         count(node.address, SEESAW, pages, None).await?;
