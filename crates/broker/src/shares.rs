@@ -50,3 +50,23 @@ impl<K: Ord> Shares<K> {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_owner_holds_what_it_has_not_given_back_and_is_forgotten_at_zero() {
+        let mut shares = Shares::default();
+        shares.add("alice", 300);
+        shares.add("bob", 50);
+
+        shares.remove(&"alice", 100);
+        assert_eq!(shares.held, BTreeMap::from([("alice", 200), ("bob", 50)]));
+        assert_eq!(shares.total(), 250);
+
+        shares.remove(&"alice", 200);
+        assert_eq!(shares.held, BTreeMap::from([("bob", 50)]));
+        assert_eq!(shares.total(), 50);
+    }
+}
