@@ -4,6 +4,7 @@
 //! forwarding.
 
 mod access;
+mod storage;
 
 use core::cell::{Cell, RefCell};
 use core::time::Duration;
@@ -22,6 +23,7 @@ use seesaw_room::transport::Incoming;
 use seesaw_room::{Application, Command, Connection, Ending, Event, Input};
 use yew::Callback;
 
+use self::storage::Storage;
 use super::first_content::FirstContent;
 use super::handle::{Access, UndoStep};
 use super::kept::{self, StoreAdapter, StoreEvent};
@@ -108,7 +110,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Drop for PageGuard<V, M>
         self.page.end(Ending::Left);
         self.page.release();
         // Handles may keep the page alive, but it must not store anything from now on.
-        self.page.storage.take();
+        self.page.storage.close();
         self.page.warnings.withdraw_all();
     }
 }
@@ -124,8 +126,7 @@ pub(super) struct Page<V: Value, M> {
     /// Whether the session has lent its state to an edit, and must not run.
     is_editing: Cell<bool>,
     platform: RefCell<Platform>,
-    /// `None` once nothing may be stored any more.
-    storage: RefCell<Option<Storage>>,
+    storage: Storage,
     alarm: RefCell<Alarm>,
     queue: RefCell<InputQueue<()>>,
     /// The requested animation frame and its fallback timer. Whichever fires first calls [`Self::on_frame`].
@@ -142,14 +143,6 @@ pub(super) struct Page<V: Value, M> {
     message_listeners: Listeners<(PlayerId, M)>,
     presence_watchers: Watchers,
     on_status: Callback<Connection>,
-}
-
-struct Storage {
-    save_slot: Slot,
-    /// The pairs of a member and its person that this page has last saved.
-    saved_people: Vec<(PlayerId, PlayerId)>,
-    /// Only a kept room has one.
-    adapter: Option<Rc<StoreAdapter>>,
 }
 
 impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
@@ -211,7 +204,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             engine: RefCell::new(Engine::new(session, transport)),
             is_editing: Cell::new(false),
             platform: RefCell::new(Platform::new(storage_id, keys, on_incoming)),
-            storage: RefCell::new(Some(Storage { save_slot, saved_people: setup.people, adapter })),
+            storage: Storage::new(storage_id, save_slot, setup.people, adapter),
             alarm: RefCell::new(Alarm::new(on_alarm)),
             queue: RefCell::default(),
             pending_frame: RefCell::default(),
@@ -318,8 +311,8 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             StoreEvent::Written => self.act(|session| session.look_at(clock::now(), Store::Device)),
             StoreEvent::Forgotten => {
                 self.key.forbid_creation();
-                // Drop the storage first, so that ending the session saves nothing.
-                self.storage.take();
+                // Close the storage first, so that ending the session saves nothing.
+                self.storage.close();
                 self.end(Ending::Left);
                 saves::forget(self.storage_id);
             }
@@ -368,9 +361,9 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         self.alarm.borrow_mut().set(engine.next_wake(), clock::now());
 
         let session = engine.session_mut();
-        self.with_adapter(|adapter| adapter.record_sent(session.kept() == Kept::OnServer));
+        self.storage.with_adapter(|adapter| adapter.record_sent(session.kept() == Kept::OnServer));
         while let Some(request) = session.poll_request() {
-            self.with_adapter(|adapter| adapter.start_request(request));
+            self.storage.with_adapter(|adapter| adapter.start_request(request));
         }
         while let Some(error) = session.poll_error() {
             self.warnings.queue(error);
@@ -411,7 +404,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         let is_server_reachable = Self::is_server_reachable(engine);
         let was_server_reachable = self.is_server_reachable.replace(is_server_reachable);
         if is_server_reachable && !was_server_reachable {
-            self.with_adapter(|adapter| adapter.shorten_request_timeout());
+            self.storage.with_adapter(|adapter| adapter.shorten_request_timeout());
             engine.act(now, |session| session.look_at(now, Store::Server));
             self.measure_time();
         }
@@ -455,9 +448,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     fn carry_out(&self, task: Task<Event>) {
         match task {
             Task::Command(Command::Save(bytes)) => {
-                let mut storage = self.storage.borrow_mut();
-                let Some(storage) = storage.as_mut() else { return };
-                if let Err(error) = storage.save_slot.save(&bytes) {
+                if let Err(error) = self.storage.save_session(&bytes) {
                     self.warnings.queue(error);
                 }
             }
@@ -466,13 +457,6 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             }
             // Other events are dropped, because the components follow the status instead.
             task => _ = self.platform.borrow_mut().carry_out(task),
-        }
-    }
-
-    /// Calls `act` if the room is kept and this page may still store it.
-    fn with_adapter(&self, act: impl FnOnce(&Rc<StoreAdapter>)) {
-        if let Some(Storage { adapter: Some(adapter), .. }) = &*self.storage.borrow() {
-            act(adapter);
         }
     }
 
@@ -503,23 +487,10 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             // Another tab has connected as this member. If this tab kept the identity, a reload could give it the same
             // incarnation as that tab, and two pages would write as one replica.
             tab::forget_member(self.storage_id);
-            self.storage.take();
+            self.storage.close();
         }
-        self.save_people();
+        self.storage.save_people(self.engine.borrow().session().people());
         self.on_status.emit(status.connection);
-    }
-
-    /// Saves who the members are, unless that is saved already. The status changes twice with every edit, and writing to
-    /// the browser's storage takes longer than the edit.
-    fn save_people(&self) {
-        let mut storage = self.storage.borrow_mut();
-        let Some(storage) = storage.as_mut() else { return };
-        let engine = self.engine.borrow();
-        let people = engine.session().people();
-        if storage.saved_people != people {
-            saves::save_people(self.storage_id, people);
-            storage.saved_people = people.to_vec();
-        }
     }
 
     /// Says goodbye when the page is unloaded or enters the back/forward cache.
@@ -531,7 +502,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     /// Closes all connections, and marks the member as free for another page.
     fn release(&self) {
         self.platform.borrow_mut().page_hides();
-        self.with_adapter(|adapter| adapter.release());
+        self.storage.with_adapter(|adapter| adapter.release());
     }
 
     /// Resumes when the page is restored from the back/forward cache.
@@ -541,14 +512,14 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         for input in self.platform.borrow_mut().page_returns() {
             self.queue.borrow_mut().push(input.into());
         }
-        self.with_adapter(|adapter| adapter.mark_member_in_use());
+        self.storage.with_adapter(|adapter| adapter.mark_member_in_use());
         self.on_wake();
     }
 
     /// Checks the connections and the stores when the tab is visible again or the network is back.
     fn on_wake(&self) {
         self.enqueue_and_drive(Input::Resumed.into());
-        self.with_adapter(|adapter| adapter.shorten_request_timeout());
+        self.storage.with_adapter(|adapter| adapter.shorten_request_timeout());
         for store in [Store::Device, Store::Server] {
             self.act(|session| session.look_at(clock::now(), store));
         }

@@ -47,7 +47,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         if let Some(member) = Identity::load(self.storage_id) {
             Identity { profile, ..member }.save(self.storage_id);
         }
-        self.with_adapter(|adapter| adapter.store_record(Some(name)));
+        self.storage.with_adapter(|adapter| adapter.store_record(Some(name)));
     }
 }
 
