@@ -61,6 +61,23 @@ fn two_undone_resets_give_the_old_number() {
 }
 
 #[test]
+fn the_redo_of_an_assignment_that_another_page_has_restored_leaves_nothing_to_undo() {
+    let mut ana = page_after(set(10));
+    let mut ben = ana.fork::<Counter>(2);
+    ben.edit(set(20));
+    ben.undo();
+    ana.undo();
+    ana.pull(&ben);
+    let restored = ana.tree().clone();
+
+    assert!(ana.redo());
+
+    assert_eq!(ana.tree(), &restored);
+    assert!(!ana.undo());
+    assert_eq!(ana.state().value(), 10);
+}
+
+#[test]
 fn the_undo_of_an_addition_that_was_reset_subtracts_nothing() {
     let [mut ana, mut ben] = at_100();
     ana.edit(|counter| counter.add(5));
@@ -201,10 +218,13 @@ impl Model {
         self.started.difference(&self.ended).map(|(index, _)| *index).collect()
     }
 
-    /// Returns the inverse step, unless others have ended all that this one was to end.
+    /// Returns the inverse step, unless others have left this one nothing to do: they have ended all
+    /// that it was to end, or it ends nothing and they have restored what it was to start.
     fn apply(&mut self, Step { starts, ends }: Step, time: usize) -> Option<Step> {
-        let ended = &ends & &self.in_effect();
-        if ended.is_empty() && !ends.is_empty() {
+        let in_effect = self.in_effect();
+        let ended = &ends & &in_effect;
+        let is_idle = if ends.is_empty() { starts.is_subset(&in_effect) } else { ended.is_empty() };
+        if is_idle {
             return None;
         }
         self.ended.extend(self.started.iter().filter(|(index, _)| ends.contains(index)));
