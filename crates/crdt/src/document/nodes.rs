@@ -178,9 +178,16 @@ impl ByParent {
     /// Whether there is a node with the same parent, label and dot.
     pub(crate) fn contains(&self, node: &Node) -> bool {
         let next = self.0.get(self.seek(node.parent, node.label, node.dot));
-        next.is_some_and(|it| {
-            it.dot == node.dot && it.parent == node.parent && it.label == node.label
-        })
+        next.is_some_and(|it| has_same_place(it, node))
+    }
+
+    /// The node with the same parent, label and dot, which is this one if there was none.
+    pub(crate) fn entry(&mut self, node: &Node) -> &mut Node {
+        let mut at = self.seek(node.parent, node.label, node.dot);
+        if self.0.get(at).is_none_or(|next| !has_same_place(next, node)) {
+            at = self.0.insert(at, node.clone());
+        }
+        self.0.get_mut(at).expect("the node was found or inserted")
     }
 
     /// The nodes of a parent, beginning with this label.
@@ -204,7 +211,7 @@ impl ByParent {
     /// Returns whether the node is new. If not, nothing changes.
     pub(crate) fn insert(&mut self, node: &Node) -> bool {
         let at = self.seek(node.parent, node.label, node.dot);
-        let is_new = self.0.get(at).is_none_or(|next| next.dot != node.dot);
+        let is_new = self.0.get(at).is_none_or(|next| !has_same_place(next, node));
         if is_new {
             self.0.insert(at, node.clone());
         }
@@ -227,4 +234,9 @@ impl ByParent {
             }
         })
     }
+}
+
+/// The dot alone is not enough: in the record of an edit, one write can be below several parents.
+fn has_same_place(one: &Node, other: &Node) -> bool {
+    one.dot == other.dot && one.parent == other.parent && one.label == other.label
 }

@@ -147,3 +147,9 @@ proptest! {
         copy_and_undo(Dice(seed));
     }
 }
+
+/// The restore adds a second instance of a key, and a child to the first.
+#[test]
+fn the_redo_of_a_restore_brings_back_what_it_had_added_to_a_key_that_stayed() {
+    restore_and_undo(Dice(16_030_207_873_643_416_628));
+}

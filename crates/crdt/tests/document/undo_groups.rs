@@ -1,6 +1,6 @@
 //! Edits that join the step before them.
 
-use delta_crdt::Register;
+use delta_crdt::{Map, Register};
 use proptest::prelude::{any, proptest};
 
 use super::plain_rust::{Folder, meddle};
@@ -70,6 +70,20 @@ fn the_undo_of_a_group_spares_what_a_friend_has_written_during_it_or_after_it() 
     }
 }
 
+#[test]
+fn the_undo_of_a_group_restores_the_value_of_a_key_that_two_pages_had_inserted() {
+    let [mut ana, mut ben] = [1, 2].map(Page::<Map<u8, Register<u8>>>::new);
+    ana.edit(|map| map.entry(0).set(1));
+    ben.edit(|map| map.entry(0).set(1));
+    ana.pull(&ben);
+    ana.edit(|map| map.entry(0).set(2));
+    ana.amend(|map| map.remove(&0));
+
+    ana.undo();
+
+    assert_eq!(ana.state().get(&0).map(Register::get), Some(&1));
+}
+
 /// While nobody else writes, undo and redo lead to the states between the groups.
 fn run(mut dice: Dice) {
     let mut page = Page::<Folder>::new(1);
@@ -110,4 +124,10 @@ proptest! {
     fn undo_and_redo_walk_through_the_states_between_groups(seed in any::<u64>()) {
         run(Dice(seed));
     }
+}
+
+/// A group assigns a register in two insertions of a key, and then removes the key.
+#[test]
+fn the_undo_of_a_group_brings_back_no_value_that_the_group_itself_wrote() {
+    run(Dice(7_364_683_604_370_323_183));
 }

@@ -267,3 +267,21 @@ proptest! {
 fn an_undo_brings_back_a_key_that_two_pages_had_inserted() {
     run_alone(Dice(2_675_464_508_127_268_404));
 }
+
+/// An edit removes two instances of one insertion, of which only one shows.
+#[test]
+fn an_undo_brings_back_a_key_that_two_pages_had_restored_with_different_clocks() {
+    run_apart(Dice(13_922_413_914_004_006_502));
+}
+
+/// An edit removes two instances of one insertion, and only the hidden one has a row.
+#[test]
+fn an_undo_brings_back_nothing_that_was_hidden() {
+    run_apart(Dice(12_675_074_969_937_526_333));
+}
+
+/// An edit removes a key from the shown instance of its parent, and a hidden instance keeps it.
+#[test]
+fn an_undo_brings_back_a_key_of_which_a_hidden_instance_stayed() {
+    run_apart(Dice(5_376_138_865_977_119_145));
+}

@@ -5,6 +5,7 @@
 
 mod join;
 mod restored;
+mod twins;
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
@@ -31,6 +32,9 @@ pub(in crate::document) struct Record {
     added: Box<[Node]>,
     /// With all that was below them.
     removed: Box<[Node]>,
+    /// The dots of the instances of removed writes that stayed. They may be hidden or have other
+    /// children, so they are no reason to skip a restoration.
+    spared: Dots,
     replacements: Vec<Replacement>,
     /// Only the record of a restore has this, and the records of its undos and redos.
     restored: Option<Box<Restored>>,
@@ -39,6 +43,7 @@ pub(in crate::document) struct Record {
 impl Record {
     /// Records the change that has made `tree`.
     pub(in crate::document) fn new(mut diff: Diff, intent: Intent, tree: &Tree) -> Self {
+        let spared = twins::spared(&diff, tree);
         // Others may come to rely on an archive, so no undo removes it on its own.
         diff.added.retain(|node| node.form != Form::Archive || node.is_copy());
         let mut removed_copies = ByDot::new();
@@ -50,6 +55,7 @@ impl Record {
                 removed_copies.insert(node.clone());
             }
         }
+        twins::drop_hidden(&mut diff.removed);
         for node in diff.added.iter_mut().chain(&mut diff.removed) {
             node.dot = node.origin;
             node.parent = match removed_copies.get(node.parent) {
@@ -61,6 +67,7 @@ impl Record {
         Self {
             added: diff.added.into(),
             removed: diff.removed.into(),
+            spared,
             replacements,
             restored: None,
         }
@@ -134,7 +141,10 @@ impl Record {
         }
         let mut removed = ByParent::default();
         for node in &self.removed {
-            removed.insert(node);
+            // The instances of a key return as one, which must show if any of them did.
+            let merged = removed.entry(node);
+            merged.clock = merged.clock.max(node.clock);
+            merged.yields &= node.yields;
         }
 
         let removed_origins = origins(&self.removed);
@@ -144,7 +154,8 @@ impl Record {
                 // Others have since replaced or removed what took its place, or have written into it.
                 continue;
             }
-            let (source, index) = match instances(node, tree).find(|it| !writer.removes(it.dot)) {
+            let is_back = |it: &&Node| !writer.removes(it.dot) && !self.spared.contains(it.dot);
+            let (source, index) = match instances(node, tree).find(is_back) {
                 None => (node, &removed),
                 // Another replica has restored it. Without a copy of that, this delta would leave
                 // an empty place wherever that replica's delta is missing.

@@ -36,7 +36,11 @@ impl Record {
         let mut removed = self.removed.into_vec();
         removed.extend(later.removed.into_iter().filter(|node| !passing.contains(node)));
         let replacements = chain(self.replacements, later.replacements, &passing_origins);
-        Self { added: added.into(), removed: removed.into(), replacements, restored: None }
+        let mut spared = self.spared;
+        for span in later.spared.spans() {
+            spared.insert(span);
+        }
+        Self { added: added.into(), removed: removed.into(), spared, replacements, restored: None }
     }
 }
 
