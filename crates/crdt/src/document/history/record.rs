@@ -3,9 +3,9 @@
 //! A record names writes by their origins. So it finds them again after any replica has removed and
 //! restored them.
 
+mod instances;
 mod join;
 mod restored;
-mod twins;
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
@@ -43,7 +43,7 @@ pub(in crate::document) struct Record {
 impl Record {
     /// Records the change that has made `tree`.
     pub(in crate::document) fn new(mut diff: Diff, intent: Intent, tree: &Tree) -> Self {
-        let spared = twins::spared(&diff, tree);
+        let spared = instances::spared(&diff, tree);
         // Others may come to rely on an archive, so no undo removes it on its own.
         diff.added.retain(|node| node.form != Form::Archive || node.is_copy());
         let mut removed_copies = ByDot::new();
@@ -55,7 +55,7 @@ impl Record {
                 removed_copies.insert(node.clone());
             }
         }
-        twins::drop_hidden(&mut diff.removed);
+        instances::drop_hidden(&mut diff.removed);
         for node in diff.added.iter_mut().chain(&mut diff.removed) {
             node.dot = node.origin;
             node.parent = match removed_copies.get(node.parent) {
