@@ -31,7 +31,8 @@ pub(super) enum Frame<'a> {
         #[serde(with = "serde_bytes")]
         bytes: &'a [u8],
     },
-    /// The sender has got another [`PART_BYTES`](super::limits::PART_BYTES).
+    /// The sender has got another [`PART_BYTES`](super::limits::PART_BYTES). Each part counts as at least
+    /// [`MIN_PART_BYTES`](super::limits::MIN_PART_BYTES).
     Acknowledge,
     Ephemeral(Vec<Ephemeral<'a>>),
     /// The last bytes of a delta, with the sender's highest [stamp](super::stamps).

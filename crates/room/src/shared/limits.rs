@@ -25,6 +25,11 @@ pub(super) const PART_BYTES: usize = 16_000;
 /// overfill the buffers of the transport and the relay.
 pub(super) const WINDOW_BYTES: usize = 4 * PART_BYTES;
 
+/// A smaller part counts as this many bytes, so the window holds 512 parts at most. A lost packet can hold them all
+/// back, and they then arrive at once. With a full window of presence values, they must stay below the burst of
+/// [`MESSAGES`](crate::limits::MESSAGES).
+pub(super) const MIN_PART_BYTES: usize = WINDOW_BYTES / 512;
+
 /// The bytes of presence values that may be on their way over one link. Beyond that, a newer value replaces the one
 /// that waits. This is two rounds of pointers in a full room, and a quarter of a second at 256 kbit/s.
 pub(super) const PRESENCE_WINDOW_BYTES: usize = 8_000;

@@ -15,7 +15,7 @@ use core::mem::take;
 use seesaw_protocol::time::RoomTime;
 
 use super::frame::{self, Frame};
-use super::limits::{MERGED_BYTES, PART_BYTES, STATE_INTERVAL, WINDOW_BYTES};
+use super::limits::{MERGED_BYTES, MIN_PART_BYTES, PART_BYTES, STATE_INTERVAL, WINDOW_BYTES};
 use super::pace::{self, Pacer};
 use super::value::{State, Value};
 use crate::input::LinkId;
@@ -36,12 +36,12 @@ pub(super) struct Stream<T> {
     sending: Option<(Arc<[u8]>, usize)>,
     /// The join of the deltas to send after `sending`. Joining them means that a slow link buffers at most one state.
     unsent_delta: Option<T>,
-    /// The bytes that were sent and are not acknowledged yet.
+    /// The [`window_bytes`] of the parts that were sent and are not acknowledged yet.
     bytes_in_flight: usize,
     pacer: Pacer,
     /// The parts of the delta that is arriving.
     receive_buffer: Vec<u8>,
-    /// The bytes that have arrived and are not acknowledged yet.
+    /// The [`window_bytes`] of the parts that have arrived and are not acknowledged yet.
     bytes_to_acknowledge: usize,
     /// Whether the first delta has arrived, which has all that this page lacked.
     has_peers_state: bool,
@@ -150,7 +150,7 @@ impl<T: State> Stream<T> {
             Frame::Part { bytes }.send(link, out);
         }
 
-        self.bytes_in_flight += end - start;
+        self.bytes_in_flight += window_bytes(bytes);
         if !is_last {
             self.sending = Some((payload, end));
         }
@@ -203,7 +203,7 @@ impl<T> Stream<T> {
         }
 
         self.receive_buffer.extend_from_slice(bytes);
-        self.bytes_to_acknowledge += bytes.len();
+        self.bytes_to_acknowledge += window_bytes(bytes);
         while self.bytes_to_acknowledge >= PART_BYTES {
             self.bytes_to_acknowledge -= PART_BYTES;
             Frame::Acknowledge.send(link, out);
@@ -223,4 +223,9 @@ impl<T> Stream<T> {
         self.has_peers_state = true;
         Ok(Some(payload))
     }
+}
+
+/// How much of the flow-control window a part takes. Both ends must agree on this.
+fn window_bytes(part: &[u8]) -> usize {
+    part.len().max(MIN_PART_BYTES)
 }

@@ -88,3 +88,50 @@ fn ephemeral_messages_wait_while_the_guests_are_late_and_changes_do_not() {
     assert!((3..=5).contains(&ephemeral), "{ephemeral} frames in a second");
     assert_eq!(frames.len() - ephemeral, 100);
 }
+
+/// A lost packet holds back the control channel, while pings on the live channel keep the link open.
+#[test]
+fn what_waits_behind_a_lost_packet_is_no_flood_when_it_arrives_at_once() {
+    let mut host = Script::room_of(2);
+    let mut guest = Script::guest(1, 2);
+    for up in 1..=6_000_u64 {
+        host.session.set_presence(host.now, EncodedPresence::new(&up).unwrap()).unwrap();
+        host.write(&count(0, up)).unwrap();
+        host.pass(STATE_INTERVAL);
+    }
+
+    deliver(&mut host, &mut guest);
+    assert_eq!(guest.refusals(), []);
+
+    deliver(&mut guest, &mut host);
+    deliver(&mut host, &mut guest);
+    assert_eq!(guest.session.state(), &count(0, 6_000));
+}
+
+#[test]
+fn small_changes_keep_their_pace_if_they_are_acknowledged_after_three_seconds() {
+    let mut host = Script::room_of(2);
+    let mut guest = Script::guest(1, 2);
+    guest.clear();
+    for last in (300..=3_000).step_by(300) {
+        host.be_busy(last - 299..=last);
+        guest.pass(3 * SECOND);
+        deliver(&mut host, &mut guest);
+        assert_eq!(guest.session.state(), &count(0, last));
+
+        deliver(&mut guest, &mut host);
+    }
+    assert_eq!(host.refusals(), []);
+}
+
+/// Gives the receiver the changes, presence values and acknowledgements that the sender has sent since the last call.
+fn deliver(sender: &mut Script, receiver: &mut Script) {
+    let link_to_peer = |script: &Script| script.link(u64::from(script.room().role().is_host()));
+    let link = link_to_peer(receiver);
+    for frame in sender.frames(link_to_peer(sender)) {
+        if matches!(frame, Frame::LastPart { .. } | Frame::Presence(_) | Frame::Acknowledge) {
+            receiver.frame(link, &frame);
+        }
+    }
+    sender.clear();
+}
