@@ -20,6 +20,7 @@ pub(crate) mod trees;
 mod undo;
 mod undo_conflicts;
 mod undo_groups;
+mod undo_instances;
 mod undo_model;
 mod unknown_fields;
 mod values;

@@ -181,15 +181,6 @@ impl ByParent {
         next.is_some_and(|it| has_same_place(it, node))
     }
 
-    /// The node with the same parent, label and dot, which is this one if there was none.
-    pub(crate) fn entry(&mut self, node: &Node) -> &mut Node {
-        let mut at = self.seek(node.parent, node.label, node.dot);
-        if self.0.get(at).is_none_or(|next| !has_same_place(next, node)) {
-            at = self.0.insert(at, node.clone());
-        }
-        self.0.get_mut(at).expect("the node was found or inserted")
-    }
-
     /// The nodes of a parent, beginning with this label.
     pub(crate) fn fields_from(&self, parent: Dot, label: u32) -> impl Iterator<Item = &Node> {
         let tail = self.0.tail(self.seek(parent, label, Dot::ROOT));

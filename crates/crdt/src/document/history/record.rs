@@ -9,7 +9,7 @@ mod restored;
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
-use self::restored::Restored;
+use self::{instances::Spared, restored::Restored};
 use crate::{
     document::{
         Tree,
@@ -26,15 +26,14 @@ use crate::{
 /// About the memory of a node besides its value.
 const NODE_BYTES: usize = 80;
 
-/// The dot and the parent of each node are origins.
 #[derive(Clone, Debug)]
 pub(in crate::document) struct Record {
+    /// The dot and the parent of each node are origins.
     added: Box<[Node]>,
-    /// With all that was below them.
+    /// With all that was below them. These keep their dots, so that the instances of a write stay
+    /// apart. A parent that was not removed is named by its origin.
     removed: Box<[Node]>,
-    /// The dots of the instances of removed writes that stayed. They may be hidden or have other
-    /// children, so they are no reason to skip a restoration.
-    spared: Dots,
+    spared: Spared,
     replacements: Vec<Replacement>,
     /// Only the record of a restore has this, and the records of its undos and redos.
     restored: Option<Box<Restored>>,
@@ -43,30 +42,23 @@ pub(in crate::document) struct Record {
 impl Record {
     /// Records the change that has made `tree`.
     pub(in crate::document) fn new(mut diff: Diff, intent: Intent, tree: &Tree) -> Self {
-        let spared = instances::spared(&diff, tree);
+        let spared = Spared::new(&diff, tree);
         // Others may come to rely on an archive, so no undo removes it on its own.
         diff.added.retain(|node| node.form != Form::Archive || node.is_copy());
-        let mut removed_copies = ByDot::new();
+        for node in &mut diff.added {
+            node.dot = node.origin;
+            node.parent = tree.origin_of(node.parent);
+        }
         for node in &mut diff.removed {
             if let Some(returning) = intent.returning.get(node.dot) {
                 node.clone_from(returning);
             }
-            if node.is_copy() {
-                removed_copies.insert(node.clone());
-            }
-        }
-        instances::drop_hidden(&mut diff.removed);
-        for node in diff.added.iter_mut().chain(&mut diff.removed) {
-            node.dot = node.origin;
-            node.parent = match removed_copies.get(node.parent) {
-                Some(parent) => parent.origin,
-                None => tree.origin_of(node.parent),
-            };
+            node.parent = tree.origin_of(node.parent);
         }
         let replacements = intent.replacements;
         Self {
             added: diff.added.into(),
-            removed: diff.removed.into(),
+            removed: instances::merge_alike(diff.removed).into(),
             spared,
             replacements,
             restored: None,
@@ -94,10 +86,12 @@ impl Record {
         let reverse = |Replacement { old, new }| Replacement { old: new, new: old };
         let replacements = self.replacements.into_iter().map(reverse).collect();
         let intent = Intent { replacements, ..Intent::default() };
-        match self.restored {
-            Some(restored) => Self::of_restore(diff, intent, tree, restored.limit),
-            None => Self::new(diff, intent, tree),
+        if let Some(restored) = self.restored {
+            return Self::of_restore(diff, intent, tree, restored.limit);
         }
+        let inverse = Self::new(diff, intent, tree);
+        // A redo leaves alone the instances that the edit itself had left alone.
+        Self { spared: self.spared.join(&inverse.spared), ..inverse }
     }
 
     pub(super) fn bytes(&self) -> usize {
@@ -117,10 +111,10 @@ impl Record {
         for node in &self.added {
             match &self.restored {
                 Some(restored) => added.extend(restored.instances(node, tree)),
-                None => added.extend(instances(node, tree)),
+                None => added.extend(instances(node, tree).filter(|it| !self.spared.contains(it))),
             }
         }
-        let kept = kept(&added, &origins(&self.added), tree);
+        let kept = kept(&added, &dots(&self.added), tree);
         let mut vacated = Dots::default();
         for node in added.into_iter().filter(|node| kept.get(node.dot).is_none()) {
             writer.remove(node.dot);
@@ -139,22 +133,16 @@ impl Record {
                 freed.insert(Span::of(old));
             }
         }
-        let mut removed = ByParent::default();
-        for node in &self.removed {
-            // The instances of a key return as one, which must show if any of them did.
-            let merged = removed.entry(node);
-            merged.clock = merged.clock.max(node.clock);
-            merged.yields &= node.yields;
-        }
 
-        let removed_origins = origins(&self.removed);
-        for node in removed.iter().filter(|node| !removed_origins.contains(node.parent)) {
+        let removed = by_parent(&self.removed);
+        let removed_dots = dots(&self.removed);
+        for node in removed.iter().filter(|node| !removed_dots.contains(node.parent)) {
             let was_replaced = replaced.contains(node.origin);
             if was_replaced && !freed.contains(node.origin) {
                 // Others have since replaced or removed what took its place, or have written into it.
                 continue;
             }
-            let is_back = |it: &&Node| !writer.removes(it.dot) && !self.spared.contains(it.dot);
+            let is_back = |it: &&Node| !writer.removes(it.dot) && !self.spared.contains(it);
             let (source, index) = match instances(node, tree).find(is_back) {
                 None => (node, &removed),
                 // Another replica has restored it. Without a copy of that, this delta would leave
@@ -163,6 +151,9 @@ impl Record {
                 Some(_) => continue,
             };
             for parent in parents(node, writer) {
+                if self.spared.is_still_in(parent, node, tree) {
+                    continue;
+                }
                 copy::write(writer, source, index, parent, Identity::Same);
                 if writer.added_bytes() > max_bytes {
                     return writer.fail(Error::TooLarge);
@@ -172,12 +163,20 @@ impl Record {
     }
 }
 
-fn origins(nodes: &[Node]) -> Dots {
-    let mut origins = Dots::default();
+fn dots(nodes: &[Node]) -> Dots {
+    let mut dots = Dots::default();
     for node in nodes {
-        origins.insert(Span::of(node.origin));
+        dots.insert(Span::of(node.dot));
     }
-    origins
+    dots
+}
+
+fn by_parent(nodes: &[Node]) -> ByParent {
+    let mut index = ByParent::default();
+    for node in nodes {
+        index.insert(node);
+    }
+    index
 }
 
 /// The nodes of the tree that stand for a recorded one.

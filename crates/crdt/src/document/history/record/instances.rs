@@ -1,60 +1,93 @@
-//! Tells apart the instances of one write, which a record knows under one name.
+//! What a record knows of the instances of one write.
 //!
 //! Concurrent undos and restores leave several instances of a key. They can have different
 //! children, and one can be hidden while another shows.
 
 use alloc::vec::Vec;
 
+use super::{by_parent, dots};
 use crate::document::{
-    Tree, copy,
-    dots::{Dots, Span},
-    nodes::{ByDot, ByParent, Form, Node},
+    Tree,
+    chunks::Chunks,
+    dots::{Dot, Dots, Span},
+    nodes::Node,
     tree::Diff,
 };
 
-/// The dots of the nodes that a change has left in `tree`, while it removed another instance of
-/// their write.
-pub(super) fn spared(diff: &Diff, tree: &Tree) -> Dots {
-    let mut spared = Dots::default();
-    if !tree.has_copies() && !diff.removed.iter().any(Node::is_copy) {
-        return spared;
-    }
-    let mut added = Dots::default();
-    for node in &diff.added {
-        added.insert(Span::of(node.dot));
-    }
-    for node in diff.removed.iter().flat_map(|node| tree.instances(node.origin)) {
-        if !added.contains(node.dot) {
-            spared.insert(Span::of(node.dot));
-        }
-    }
-    spared
+/// The instances that a change has left in the tree, while it removed another instance of their
+/// write. They may be hidden or have other children, so they don't stand for the removed one.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Spared {
+    dots: Dots,
+    /// Those that had the same parent as a removed instance.
+    siblings: Dots,
 }
 
-/// Drops each instance of a key that yields to another instance, with all that is below it. An undo
-/// restores the instances as one, which would show the hidden children.
-pub(super) fn drop_hidden(removed: &mut Vec<Node>) {
-    let mut highest = ByDot::new();
-    for key in removed.iter().filter(|node| node.form == Form::Key && node.clock > 0) {
-        if highest.get(key.origin).is_none_or(|other| other.clock < key.clock) {
-            highest.remove(key.origin);
-            highest.insert(Node { dot: key.origin, ..key.clone() });
+impl Spared {
+    pub(super) fn new(diff: &Diff, tree: &Tree) -> Self {
+        let mut spared = Self::default();
+        if !tree.has_copies() && !diff.removed.iter().any(Node::is_copy) {
+            return spared;
         }
-    }
-    let is_hidden = |node: &Node| {
-        node.yields && highest.get(node.origin).is_some_and(|other| node.clock < other.clock)
-    };
-    if !removed.iter().any(is_hidden) {
-        return;
+        let added = dots(&diff.added);
+        for removed in &diff.removed {
+            for node in tree.instances(removed.origin).filter(|it| !added.contains(it.dot)) {
+                spared.dots.insert(Span::of(node.dot));
+                if node.parent == removed.parent {
+                    spared.siblings.insert(Span::of(node.dot));
+                }
+            }
+        }
+        spared
     }
 
-    let mut index = ByParent::default();
-    for node in removed.iter() {
-        index.insert(node);
+    pub(super) fn join(mut self, later: &Self) -> Self {
+        for span in later.dots.spans() {
+            self.dots.insert(span);
+        }
+        for span in later.siblings.spans() {
+            self.siblings.insert(span);
+        }
+        self
     }
-    let mut hidden = ByDot::new();
-    for key in removed.iter().filter(|node| is_hidden(node)) {
-        copy::gather(key, &index, &mut hidden);
+
+    pub(super) fn contains(&self, node: &Node) -> bool {
+        self.dots.contains(node.dot)
     }
-    removed.retain(|node| hidden.get(node.dot).is_none());
+
+    /// Whether this instance of a parent has the removed write as it had before the change. A hidden
+    /// parent would otherwise gain a copy with each undo.
+    pub(super) fn is_still_in(&self, parent: Dot, removed: &Node, tree: &Tree) -> bool {
+        tree.instances(removed.origin).any(|node| {
+            node.parent == parent && self.contains(node) && !self.siblings.contains(node.dot)
+        })
+    }
+}
+
+/// Makes one node of the removed instances that a reader can't tell apart, and puts all their
+/// children below it. An undo writes into every instance of a parent, so the instances would
+/// otherwise multiply with each undo.
+pub(super) fn merge_alike(removed: Vec<Node>) -> Vec<Node> {
+    if !removed.iter().any(Node::is_copy) {
+        return removed;
+    }
+    let index = by_parent(&removed);
+    let removed_dots = dots(&removed);
+    let tops = removed.iter().filter(|node| !removed_dots.contains(node.parent));
+    let mut waiting: Vec<Node> = tops.cloned().collect();
+
+    // `clock` and `yields` decide whether a key shows.
+    let likeness = |node: &Node| (node.parent, node.origin, node.clock, node.yields);
+    let mut merged = Chunks::<Node>::new();
+    while let Some(node) = waiting.pop() {
+        let at = merged.seek(&|other| likeness(other) < likeness(&node));
+        let alike = merged.get(at).filter(|other| likeness(other) == likeness(&node));
+        let parent = alike.unwrap_or(&node).dot;
+        let children = index.below(Span::of(node.dot));
+        waiting.extend(children.map(|child| Node { parent, ..child.clone() }));
+        if alike.is_none() {
+            merged.insert(at, node);
+        }
+    }
+    merged.iter().cloned().collect()
 }

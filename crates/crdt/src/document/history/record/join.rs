@@ -6,20 +6,29 @@
 
 use alloc::vec::Vec;
 
-use super::Record;
+use super::{Record, dots};
 use crate::document::{
     chunks::Chunks,
     dots::{Dot, Dots, Span},
-    nodes::ByParent,
+    nodes::{ByDot, ByOrigin, ByParent, Node},
     writer::Replacement,
 };
 
 impl Record {
     pub(in crate::document::history) fn join(self, later: Self) -> Self {
+        let mut copies = ByDot::new();
+        for node in later.removed.iter().filter(|node| node.is_copy()) {
+            copies.insert(node.clone());
+        }
+        let named_by_origins = |node: &Node| {
+            let parent = copies.get(node.parent).map_or(node.parent, |parent| parent.origin);
+            Node { dot: node.origin, parent, ..node.clone() }
+        };
         let mut removed_later = ByParent::default();
         for node in &later.removed {
-            removed_later.insert(node);
+            removed_later.insert(&named_by_origins(node));
         }
+
         let mut added = Vec::new();
         let mut passing = ByParent::default();
         let mut passing_origins = Dots::default();
@@ -33,15 +42,41 @@ impl Record {
         }
         added.extend(later.added);
 
-        let mut removed = self.removed.into_vec();
-        removed.extend(later.removed.into_iter().filter(|node| !passing.contains(node)));
+        let mut lasting = later.removed.into_vec();
+        lasting.retain(|node| !passing.contains(&named_by_origins(node)));
+        let removed = attach(self.removed.into_vec(), lasting);
         let replacements = chain(self.replacements, later.replacements, &passing_origins);
-        let mut spared = self.spared;
-        for span in later.spared.spans() {
-            spared.insert(span);
-        }
+        let spared = self.spared.join(&later.spared);
         Self { added: added.into(), removed: removed.into(), spared, replacements, restored: None }
     }
+}
+
+/// Joins the nodes that two edits have removed. Where the later edit has removed the parent of an
+/// earlier node, that node goes below each removed instance of its parent.
+fn attach(mut earlier: Vec<Node>, mut later: Vec<Node>) -> Vec<Node> {
+    let mut copies = ByOrigin::default();
+    for node in &later {
+        copies.insert(node);
+    }
+    if copies.is_empty() {
+        // The dot of an original is its origin, so its children name it already.
+        earlier.append(&mut later);
+        return earlier;
+    }
+
+    let earlier_dots = dots(&earlier);
+    let later_dots = dots(&later);
+    for node in earlier {
+        let mut parents = Vec::new();
+        if !earlier_dots.contains(node.parent) {
+            parents.extend(copies.copies_of(node.parent));
+        }
+        if parents.is_empty() || later_dots.contains(node.parent) {
+            parents.push(node.parent);
+        }
+        later.extend(parents.into_iter().map(|parent| Node { parent, ..node.clone() }));
+    }
+    later
 }
 
 /// A write that a passing write has replaced is now replaced by the successor of the passing write.
