@@ -68,7 +68,7 @@ impl Spared {
 /// children below it. An undo writes into every instance of a parent, so the instances would
 /// otherwise multiply with each undo.
 pub(super) fn merge_alike(removed: Vec<Node>) -> Vec<Node> {
-    if !removed.iter().any(Node::is_copy) {
+    if !has_two_instances_of_a_write(&removed) {
         return removed;
     }
     let index = by_parent(&removed);
@@ -90,4 +90,12 @@ pub(super) fn merge_alike(removed: Vec<Node>) -> Vec<Node> {
         }
     }
     merged.iter().cloned().collect()
+}
+
+fn has_two_instances_of_a_write(nodes: &[Node]) -> bool {
+    let mut origins = Dots::default();
+    for node in nodes {
+        origins.insert(Span::of(node.origin));
+    }
+    origins.count() < nodes.len() as u64
 }
