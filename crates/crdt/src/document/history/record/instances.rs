@@ -55,8 +55,8 @@ impl Spared {
         self.dots.contains(node.dot)
     }
 
-    /// Whether this instance of a parent has the removed write as it had before the change. A hidden
-    /// parent would otherwise gain a copy with each undo.
+    /// Whether `parent` holds a spared instance of the removed write, and has lost none. An undo
+    /// skips such a parent, so that a hidden one does not gain a copy each time.
     pub(super) fn is_still_in(&self, parent: Dot, removed: &Node, tree: &Tree) -> bool {
         tree.instances(removed.origin).any(|node| {
             node.parent == parent && self.contains(node) && !self.siblings.contains(node.dot)
