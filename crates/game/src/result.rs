@@ -20,12 +20,16 @@
 //! ```
 
 mod round;
+#[cfg(test)]
+mod tests;
 
 use alloc::vec::Vec;
 
 use litemap::LiteMap;
 use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::plain_bytes;
 
+use crate::commitment::SealHash;
 use crate::rules::{self, Standing, Tally, TeamScore};
 use crate::settings::Settings;
 use crate::stage::{RoundId, StageRecord};
@@ -137,6 +141,14 @@ impl MatchResult {
     #[must_use]
     pub fn presses(&self) -> u64 {
         self.standings.iter().map(|player| player.standing.presses).fold(0, u64::saturating_add)
+    }
+
+    /// The hash by which a verdict names this result. It covers each round and the winners, because different counts or
+    /// teams can have equal sums. `last_round` tells a round without presses from the one before it. Saved sessions hold
+    /// the hash, so it must not change.
+    pub(crate) fn scores_hash(&self, last_round: Option<RoundId>) -> SealHash {
+        let rounds: Vec<_> = self.rounds.iter().filter_map(RoundResult::scores_hash).collect();
+        SealHash::of_scores(&plain_bytes(&(last_round, rounds, &self.winners, self.per_head())))
     }
 
     fn sum_up(settings: Settings, members: &[(PlayerId, Team)], rounds: Vec<RoundResult>) -> Self {

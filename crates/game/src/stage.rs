@@ -175,6 +175,12 @@ impl StageRecord {
         self.is_over(round) && !is_broken_off
     }
 
+    /// The rounds of the match that [have a result](Self::has_result), in order.
+    pub(crate) fn rounds_with_result(&self) -> impl Iterator<Item = RoundId> {
+        let rounds = (1..=self.round.round_no).map(|round_no| RoundId { round_no, ..self.round });
+        rounds.take_while(|&round| self.has_result(round))
+    }
+
     /// The players who were [idle](Self::idle) in a round.
     pub fn idle_in(&self, round_no: u8) -> impl Iterator<Item = PlayerId> {
         let idle = self.idle.iter().filter(move |&&(_, rounds)| rounds & bit_of(round_no) != 0);

@@ -93,15 +93,19 @@ impl RoundResult {
         self.players.get(index)
     }
 
-    /// A hash that changes with any score of the round. It ignores the players without a press, who may become known
-    /// later and change no score by that. Saved sessions hold it, so it must not change.
-    pub(crate) fn scores_hash(&self) -> SealHash {
+    /// A hash that changes with any score of the round; `None` if nobody pressed. It ignores the players without a press,
+    /// who may become known later and change no score by that. Saved sessions hold it, so it must not change.
+    pub(crate) fn scores_hash(&self) -> Option<SealHash> {
         let pressed = self.players.iter().filter(|player| player.tally.presses() > 0);
         let players: Vec<_> =
             pressed.map(|it| (it.id, it.tally.positive, it.tally.negative, it.points)).collect();
+        if players.is_empty() {
+            return None;
+        }
         let teams = self.teams.map(|teams| teams.map(|team| team.per_head));
         let Outcome { winners, pot } = &self.outcome;
-        SealHash::of_scores(&plain_bytes(&(self.id, winners, pot, players, teams, self.weight)))
+        let scores = plain_bytes(&(self.id, winners, pot, players, teams, self.weight));
+        Some(SealHash::of_scores(&scores))
     }
 
     pub(super) fn team_scores(&self) -> [TeamScore; 2] {

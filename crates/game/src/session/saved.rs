@@ -3,10 +3,12 @@
 
 mod format_15;
 mod format_16;
+mod hash_of_sums;
 
 use alloc::vec::Vec;
 
 pub(super) use format_15::upgrade;
+pub(super) use hash_of_sums::upgrade_verdict;
 use seesaw_protocol::peer::plain_bytes;
 use seesaw_room::Saved;
 

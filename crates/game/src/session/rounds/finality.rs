@@ -58,6 +58,12 @@ impl From<Option<Verdict>> for Labels {
     }
 }
 
+impl Labels {
+    pub(crate) const fn verdict_mut(&mut self) -> Option<&mut Verdict> {
+        self.verdict.as_mut()
+    }
+}
+
 impl Finality {
     pub(super) fn new(labels: Labels) -> Self {
         Self { labels, ..Self::default() }

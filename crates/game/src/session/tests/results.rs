@@ -72,6 +72,39 @@ fn a_guest_takes_no_hash_of_other_scores_for_a_declaration() {
     assert!(script.session.is_result_provisional());
 }
 
+/// A guest at the result of a round in which players 0 and 1 have pressed alike. `left` is the winning team.
+fn guest_with_team(left: &[u64]) -> Script {
+    let mut script = Script::guest(2, 3);
+    for index in [0, 1] {
+        let mut pressed = writer(replica(index), 1);
+        pressed.press(Direction::Left);
+        pressed.press(Direction::Right);
+        script.merge(&pressed.entries());
+    }
+    script.merge(&calling(StageRecord {
+        settings: Settings::default().with_teams(true),
+        teams: left.iter().map(|&index| (player(index), Team::Left)).collect(),
+        ..record(1, Stage::Result)
+    }));
+    script
+}
+
+/// A page that has hosted during a partition has its own teams until its new host's stage arrives.
+#[test]
+fn a_verdict_on_equal_sums_with_other_winners_leaves_a_result_provisional() {
+    let declared = guest_with_team(&[0, 1]);
+    let scores = declared.session.game().rounds.finality().shown_hash().expect("scores are shown");
+    let verdict = Verdict { scores, missing: [].into(), complete: [].into() };
+
+    for (left, is_provisional) in [(&[0][..], true), (&[0, 1], false)] {
+        let mut script = guest_with_team(left);
+        script.receive(script.link(0), Message::Verdict(verdict.clone()));
+
+        assert_eq!(script.snapshot().result.per_head(), declared.snapshot().result.per_head());
+        assert_eq!(script.session.is_result_provisional(), is_provisional, "{left:?}");
+    }
+}
+
 #[test]
 fn a_host_declares_no_result_before_the_last_part_of_a_catch_up() {
     let mut script = Script::host(2);

@@ -6,7 +6,6 @@
 use alloc::vec::Vec;
 
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::peer::plain_bytes;
 use seesaw_protocol::time::Instant;
 use seesaw_room::Outbox;
 
@@ -55,14 +54,8 @@ impl Summary {
         let mut rounds = Vec::new();
         let mut unsealed = Vec::new();
         let mut last_players = Some(Vec::new());
-        for round_no in 1..=record.round.round_no {
-            let round = RoundId { round_no, ..record.round };
-            if !record.has_result(round) {
-                break;
-            }
-            let scores =
-                result.round(round).filter(|it| it.players.iter().any(|it| it.tally.presses() > 0));
-            rounds.push((round, scores.map(RoundResult::scores_hash)));
+        for round in record.rounds_with_result() {
+            rounds.push((round, result.round(round).and_then(RoundResult::scores_hash)));
 
             let roster = roster.filter(|(of, _)| *of == round).map(|(_, roster)| roster);
             let committed = state.section(Section::Commitments(round)).commitments;
@@ -90,7 +83,7 @@ impl Summary {
         let same_result = previous.filter(|previous| previous.last_round() == last_round);
         Self {
             version: Some(context.replication.version()),
-            hash: hash_of(&result, last_round),
+            hash: result.scores_hash(last_round),
             rounds,
             waiting_since: same_result.map_or(context.now, |previous| previous.waiting_since),
             player_count: last_players.as_ref().map(Vec::len),
@@ -164,13 +157,4 @@ fn has_same_state(player: PlayerId, context: &Context) -> bool {
         .peers
         .with_player(player)
         .is_some_and(|link| context.replication.peer_has_same_state(link))
-}
-
-/// The hash by which a verdict names a match's scores. Saved sessions hold it, so it must not change.
-fn hash_of(result: &MatchResult, last_round: Option<RoundId>) -> SealHash {
-    let scorers = result.standings.iter().filter(|it| it.standing.presses > 0);
-    let standings: Vec<_> = scorers
-        .map(|it| (it.id, it.standing.points, it.standing.balanced, it.standing.presses))
-        .collect();
-    SealHash::of_scores(&plain_bytes(&(last_round, standings, result.per_head())))
 }
