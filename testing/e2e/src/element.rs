@@ -156,14 +156,15 @@ impl Browser {
         Ok(matches!(self.locate(role, name).await?, Poll::Ready(_)))
     }
 
-    /// Waits until the element has the focus.
+    /// Waits until the element has the focus. Each poll looks for it again, because a placeholder may have its name
+    /// while a page loads.
     pub async fn wait_for_focus(&self, role: Role, name: &str) -> Result<()> {
-        let element = self.find(role, name).await?.to_argument()?;
+        let script = "const now = document.activeElement;
+            return [now === arguments[0], now.outerHTML.slice(0, 80)]";
+        let read_focus =
+            async |element: &Element| self.script(script, vec![element.to_argument()?]).await;
         until(format!("the focus on {}", Locator(role, name)), async || {
-            let script = "const now = document.activeElement;
-                return [now === arguments[0], now.outerHTML.slice(0, 80)]";
-            let (focused, seen): (bool, String) =
-                self.script(script, vec![element.clone()]).await?;
+            let (focused, seen): (bool, String) = self.find_and(role, name, read_focus).await?;
             Ok(Poll::ready_if(focused, seen))
         })
         .await
