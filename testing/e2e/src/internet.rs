@@ -44,8 +44,10 @@ table ip router {
 }
 END";
 
-/// Connects the machine $NAME to router $N, and to no other.
+/// Connects the machine $NAME to router $N, and to no other. The machine has no IPv6: its link-local address would
+/// appear a second or two later, and Chromium aborts its requests when an address changes.
 const CABLE: &str = "ip -n $NAME link delete eth0 2>/dev/null || true
+    ip netns exec $NAME sysctl -qe net.ipv6.conf.default.disable_ipv6=1
     ip -n $NAME link add eth0 up type veth peer name lan netns router$N
     ip -n router$N address add 192.168.$N.1/24 dev lan
     ip -n router$N link set lan up
