@@ -32,8 +32,8 @@ use xtask_play::{
 
 use crate::example::Project;
 
-/// The commit of version 0.1.15.
-const COMMIT: &str = "b8177dd5006e1010bfdf7fc7a2453b014af881e0";
+/// The commit of version 0.1.16.
+const COMMIT: &str = "b3d7459a791b3f224eb4b5cece4d6e880600a2af";
 
 /// The changelog's steps for users of the library, applied to the release's examples and documents.
 const UPGRADE: &str = "xtask/upgrade.patch";

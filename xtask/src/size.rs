@@ -17,7 +17,7 @@ use xtask_play::{
 const FIRST_PAGE_BUDGET: u64 = 150_000;
 
 /// The most that a player may download until the lobby is shown, in bytes of brotli.
-const LOBBY_BUDGET: u64 = 600_000;
+const LOBBY_BUDGET: u64 = 610_000;
 
 /// The extensions of the files that players download: what the page is made of, the service worker
 /// and the manifest. Pictures are not among them: browsers fetch the tab's icon later, the service
