@@ -31,7 +31,7 @@ pub(crate) use results::progress::{pace_beside_best, recent_scores};
 pub(crate) use results::scorecard::scorecard;
 pub(crate) use results::standings::{Column, ScoreTable, columns_of_result};
 pub(crate) use results::steps::steps;
-pub(crate) use results::story::{Verdict, standing};
+pub(crate) use results::story::{RoundStory, standing};
 pub(crate) use round::canvas;
 pub(crate) use round::canvas::{Canvas, use_canvas};
 pub(crate) use round::lost_focus::LostFocus;

@@ -140,7 +140,7 @@ impl Focus {
 
 /// The decision about a key that went down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Verdict {
+struct KeyEffect {
     /// The press to be counted, if it is one.
     press: Option<Direction>,
     /// Whether the browser's own action for the key must be prevented.
@@ -153,15 +153,15 @@ struct HeldKeys(Vec<(String, Direction)>);
 
 impl HeldKeys {
     /// Records that a key went down, and decides whether it is a press. `in_round` says whether a round runs.
-    fn down(&mut self, key: KeyDown, in_round: bool) -> Verdict {
-        const IGNORE: Verdict = Verdict { press: None, prevent_default: false };
+    fn down(&mut self, key: KeyDown, in_round: bool) -> KeyEffect {
+        const IGNORE: KeyEffect = KeyEffect { press: None, prevent_default: false };
         if key.is_shortcut || (key.focus == Focus::NeedsArrows && !in_round) {
             return IGNORE;
         }
         let Some(direction) = key.direction else {
             // A finger that slips to the next letter must not start Firefox's search, which takes the focus.
             let prevent_default = in_round && key.is_printable && key.focus != Focus::NeedsArrows;
-            return Verdict { press: None, prevent_default };
+            return KeyEffect { press: None, prevent_default };
         };
 
         // Some systems repeat a held key without setting `repeat`. Only the last key repeats, so a `keydown` of an
@@ -177,7 +177,7 @@ impl HeldKeys {
 
         // The key must not scroll during a round, start a search, or change a choice that was clicked.
         let prevent_default = in_round || key.is_printable || key.focus == Focus::ClickedChoice;
-        Verdict { press: is_new_press.then_some(direction), prevent_default }
+        KeyEffect { press: is_new_press.then_some(direction), prevent_default }
     }
 
     /// Records that a key was released.
@@ -266,11 +266,11 @@ impl Keyboard {
                 if is_vertical_arrow && key_down.focus == Focus::ClickedChoice {
                     event.prevent_default();
                 }
-                let verdict = held.borrow_mut().down(key_down, in_round.get());
-                if verdict.prevent_default {
+                let effect = held.borrow_mut().down(key_down, in_round.get());
+                if effect.prevent_default {
                     event.prevent_default();
                 }
-                if let Some(direction) = verdict.press {
+                if let Some(direction) = effect.press {
                     press((direction, event.time_stamp()));
                     held.borrow().move_paddles();
                 }
@@ -345,7 +345,7 @@ mod tests {
         let mut held = HeldKeys::default();
         assert_eq!(held.down(right(), true).press, Some(Direction::Right));
         let repeated = held.down(KeyDown { repeat: true, ..right() }, true);
-        assert_eq!(repeated, Verdict { press: None, prevent_default: true });
+        assert_eq!(repeated, KeyEffect { press: None, prevent_default: true });
         assert_eq!(held.down(right(), true).press, None, "even if `repeat` is not set");
         held.up("ArrowRight", Some(Direction::Right));
         assert_eq!(held.down(right(), true).press, Some(Direction::Right));
@@ -386,8 +386,8 @@ mod tests {
     #[test]
     fn the_default_action_of_an_arrow_is_prevented_only_while_a_round_runs() {
         for in_round in [true, false] {
-            let verdict = HeldKeys::default().down(right(), in_round);
-            assert_eq!(verdict.prevent_default, in_round);
+            let effect = HeldKeys::default().down(right(), in_round);
+            assert_eq!(effect.prevent_default, in_round);
         }
     }
 
@@ -424,14 +424,14 @@ mod tests {
 
     #[test]
     fn after_a_click_on_a_choice_arrows_play_and_do_not_change_it() {
-        let verdict =
+        let effect =
             HeldKeys::default().down(KeyDown { focus: Focus::ClickedChoice, ..right() }, false);
-        assert_eq!(verdict, Verdict { press: Some(Direction::Right), prevent_default: true });
+        assert_eq!(effect, KeyEffect { press: Some(Direction::Right), prevent_default: true });
     }
 
     #[test]
     fn shortcuts_and_other_keys_are_ignored() {
-        let nothing = Verdict { press: None, prevent_default: false };
+        let nothing = KeyEffect { press: None, prevent_default: false };
         let back = KeyDown { is_shortcut: true, ..right() };
         assert_eq!(HeldKeys::default().down(back, true), nothing);
         let letter = KeyDown { direction: None, code: "KeyA".into(), ..right() };

@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::parts::{MainAction, Waiting, after_result, end_match, rest, trouble};
 use crate::components::{
-    Frame, ReactionSheet, ScoreTable, Sheet, Verdict, columns_of_result, confetti, dots, facts,
+    Frame, ReactionSheet, RoundStory, ScoreTable, Sheet, columns_of_result, confetti, dots, facts,
     line_up, round_chart, standing, use_words,
 };
 use crate::text::{self, Words};
@@ -47,7 +47,7 @@ pub(crate) fn RoundResult(props: &RoundResultProps) -> Html {
         <Frame page={Page::Result}>
             <div class="title"><h1 id="heading">{ text::who_won(words, snapshot) }</h1>{ dots(snapshot) }</div>
             { line_up(words, snapshot) }
-            <Verdict {snapshot} feat={feat.map(|feat| AttrValue::from(text::feat(words, feat)))}>
+            <RoundStory {snapshot} feat={feat.map(|feat| AttrValue::from(text::feat(words, feat)))}>
                 { trouble(words, snapshot) }
                 if let Some(lack) = view_model::lack(snapshot) {
                     <div class="trouble" role="alert">
@@ -55,7 +55,7 @@ pub(crate) fn RoundResult(props: &RoundResultProps) -> Html {
                         { can_end.then(|| end_match(words, on_control)) }
                     </div>
                 }
-            </Verdict>
+            </RoundStory>
             <div class="actions">
                 <MainAction {snapshot} next={after_result(words, snapshot)} {on_control} />
                 if reaction_switch.is_some() || snapshot.next_in.is_some() {

@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::round::round_on_tv;
 use crate::components::{
-    Canvas, Caveats, Crowd, DelayedWarning, EarlyEnd, GameCode, QrCode, SharedLink, Verdict,
+    Canvas, Caveats, Crowd, DelayedWarning, EarlyEnd, GameCode, QrCode, RoundStory, SharedLink,
     awards, confetti, dots, keycaps, line_up, standing, steps, use_canvas, use_room, use_words,
 };
 use crate::text::{self, ScorecardText, Words};
@@ -139,7 +139,7 @@ fn result(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
         <>
             <div class="title">{ winners_heading(words, snapshot) }{ dots(snapshot) }</div>
             { line_up(words, snapshot) }
-            <Verdict {snapshot} omits_pot={is_party} />
+            <RoundStory {snapshot} omits_pot={is_party} />
             <div class="list">{ standing(words, snapshot, Scorecard::default()) }{ omitted(words, snapshot) }</div>
             { confetti(snapshot) }
         </>

@@ -89,7 +89,7 @@ impl Parcel {
 
 /// What becomes of a client's frame.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Verdict {
+pub enum Disposition {
     /// Send it back: it is a probe.
     Echo,
     /// Pass it on.
@@ -169,25 +169,30 @@ impl Relay {
 
     /// Decides what to do with a frame from `socket`, and charges its sender. If the returned instant is in the future,
     /// the socket must not be read until then.
-    pub fn receive(&mut self, now: Instant, socket: SocketId, bytes: &[u8]) -> (Verdict, Instant) {
-        let Some(frame) = Frame::decode(bytes) else { return (Verdict::Invalid, now) };
+    pub fn receive(
+        &mut self,
+        now: Instant,
+        socket: SocketId,
+        bytes: &[u8],
+    ) -> (Disposition, Instant) {
+        let Some(frame) = Frame::decode(bytes) else { return (Disposition::Invalid, now) };
         let Some(&Client { source, player: Some((game, sender)) }) = self.clients.get(&socket)
         else {
-            return (Verdict::Unregistered, now);
+            return (Disposition::Unregistered, now);
         };
         let charge = bytes.len() + limits::RELAY_OVERHEAD_BYTES;
         let paid_at = (self.client_budgets.charge(now, (game, sender), charge))
             .max(self.game_budgets.charge(now, game, charge))
             .max(self.source_budgets.charge(now, source, charge));
-        let verdict = match frame {
-            Frame::Probe => Verdict::Echo,
-            Frame::Record { channel: Channel::Live, .. } if paid_at > now => Verdict::OverLimit,
+        let disposition = match frame {
+            Frame::Probe => Disposition::Echo,
+            Frame::Record { channel: Channel::Live, .. } if paid_at > now => Disposition::OverLimit,
             Frame::Record { channel, peer: to, record } => {
                 let frame = Frame::Record { channel, peer: sender, record }.encode();
-                Verdict::Pass(Parcel { game, to, source, frame })
+                Disposition::Pass(Parcel { game, to, source, frame })
             }
         };
-        (verdict, paid_at)
+        (disposition, paid_at)
     }
 
     /// The socket to send a parcel on, if its destination is at this node.

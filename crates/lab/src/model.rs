@@ -5,6 +5,7 @@
 //! replays the same history under another [`Rule`].
 
 mod action;
+mod assessment;
 mod history;
 mod link;
 mod replica;
@@ -12,10 +13,10 @@ mod rule;
 mod scene;
 mod state;
 mod table;
-mod verdict;
 mod world;
 
 pub(crate) use action::{Action, Side};
+pub(crate) use assessment::Assessment;
 pub(crate) use history::{History, MAX_ACTIONS, REPLICAS, Setup};
 pub(crate) use link::{LinkError, Situation};
 pub(crate) use replica::Replica;
@@ -23,7 +24,6 @@ pub(crate) use rule::{Payload, Rule};
 pub(crate) use scene::{Place, SCENES};
 pub(crate) use state::{CLOCK_ERROR_S, NODE};
 pub(crate) use table::{Column, Label, Table};
-pub(crate) use verdict::Verdict;
 pub(crate) use world::{Fate, Message, World};
 
 /// A replica, by its place in the row, from 0.

@@ -18,10 +18,10 @@ use yew::prelude::*;
 pub use self::browser::show;
 use self::cables::Cables;
 use self::card::Card;
-use self::guide::{Guide, Header, VerdictLine};
+use self::guide::{AssessmentLine, Guide, Header};
 use self::messages::Network;
 use self::settings::Settings;
-use crate::model::{Action, History, LinkError, Place, Situation, Verdict};
+use crate::model::{Action, Assessment, History, LinkError, Place, Situation};
 use crate::text::Words;
 
 /// How long a message is seen travelling before its receiver merges it. The style sheet has the same time.
@@ -155,7 +155,7 @@ impl Component for Lab {
                 <Header {tools} situation={self.situation.clone()} />
                 <Guide {tools} situation={self.situation.clone()} {world} left_step={self.left_step} error={self.error} />
                 <div class="lab-diagram">
-                    <VerdictLine {tools} verdict={Verdict::of(shown)} />
+                    <AssessmentLine {tools} assessment={Assessment::of(shown)} />
                     <div class="lab-cards">for id in 0..replicas { <Card {tools} {id} world={shown} {before} /> }</div>
                     <Cables {tools} {world} {ending} />
                 </div>

@@ -8,7 +8,7 @@ mod words;
 pub(crate) use seesaw_catalogue::fill;
 pub(crate) use words::Words;
 
-use crate::model::{Id, Payload, Place, Rule, SCENES, Side, Verdict, World};
+use crate::model::{Assessment, Id, Payload, Place, Rule, SCENES, Side, World};
 
 /// The replicas, in every language.
 pub(crate) const NAMES: [&str; 5] = ["Ana", "Ben", "Mei", "Kofi", "Noor"];
@@ -32,8 +32,8 @@ impl Words {
     }
 
     /// How many presses the replicas count.
-    pub(crate) fn counts(&self, verdict: Verdict) -> String {
-        let count = match verdict.counted {
+    pub(crate) fn counts(&self, assessment: Assessment) -> String {
+        let count = match assessment.counted {
             (min, max) if min == max => min.to_string(),
             (min, max) => fill(self.range(), &[&min.to_string(), &max.to_string()]),
         };
@@ -41,8 +41,9 @@ impl Words {
     }
 
     /// How many presses are lost, and how many are counted too often. Empty if none are.
-    pub(crate) fn errors(&self, verdict: Verdict) -> String {
-        let errors = [(self.lost(), verdict.lost), (self.surplus(), verdict.surplus)].into_iter();
+    pub(crate) fn errors(&self, assessment: Assessment) -> String {
+        let errors =
+            [(self.lost(), assessment.lost), (self.surplus(), assessment.surplus)].into_iter();
         let errors = errors.filter(|(_, count)| *count > 0);
         let errors: Vec<_> =
             errors.map(|(text, count)| fill(text, &[&count.to_string()])).collect();
@@ -92,7 +93,7 @@ pub(crate) fn signed(number: i64) -> String {
 /// The number that a scene's sentence names: `made` for all presses, or a word and a replica, such as `value 0`.
 fn number(name: &str, world: &World) -> Option<i64> {
     if name == "made" {
-        return Some(Verdict::of(world).made);
+        return Some(Assessment::of(world).made);
     }
     let (word, id) = name.split_once(' ')?;
     let id: Id = id.parse().ok()?;

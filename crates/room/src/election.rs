@@ -45,7 +45,7 @@ use crate::role::Role;
 use crate::state::RoomState;
 use crate::status::Ending;
 use crate::token_bucket::TokenBucket;
-pub use case::{Case, Position, Verdict, Via};
+pub use case::{Case, Judgement, Position, Via};
 pub(crate) use context::Context;
 pub(crate) use discovery::Discovery;
 use discovery::{Conclusion, DialEnd, DiscoveryStep};
@@ -101,7 +101,7 @@ impl Cause {
 
 /// Judges a claim. The first arm that matches decides. The numbers are those of the rules in `docs/ELECTION.md`.
 #[must_use]
-pub fn judge(case: Case) -> Verdict {
+pub fn judge(case: Case) -> Judgement {
     use Position::{GuestOfAnother, GuestOfSender, GuestOnOtherLink, Host, Incumbent, Searching};
     let Case { via, position, is_over, .. } = case;
     let is_claim_or_digest = matches!(via, Via::Claim | Via::Digest);
@@ -119,33 +119,33 @@ pub fn judge(case: Case) -> Verdict {
     match (case.order, position) {
         // The highest known term stands. A sender that is behind is told about that term.
         (Ordering::Less, _) if via == Via::Claim || (via == Via::Digest && !is_over) => {
-            Verdict::Answer
+            Judgement::Answer
         }
-        (Ordering::Less | Ordering::Equal, _) => Verdict::Ignore,
+        (Ordering::Less | Ordering::Equal, _) => Judgement::Ignore,
         // A guest that this host has just admitted knows a higher term, and would not follow a lower one.
-        _ if via == Via::Admission => Verdict::Outbid,
+        _ if via == Via::Admission => Judgement::Outbid,
         // Rule 1: the sender has no authority, or the term number is implausibly high.
         _ if !(has_authority && case.is_possible) => match position {
-            _ if !is_claim_or_digest => Verdict::Ignore,
-            _ if is_from_entitled_holder => Verdict::Refuse,
-            Incumbent | Host | Searching => Verdict::MeetHolder,
-            GuestOfSender | GuestOnOtherLink | GuestOfAnother => Verdict::Ignore,
+            _ if !is_claim_or_digest => Judgement::Ignore,
+            _ if is_from_entitled_holder => Judgement::Refuse,
+            Incumbent | Host | Searching => Judgement::MeetHolder,
+            GuestOfSender | GuestOnOtherLink | GuestOfAnother => Judgement::Ignore,
         },
         // Rule 5: the incumbent stays. It outbids the term in a hello only after it has admitted the sender.
-        (_, Incumbent) if is_claim_or_digest => Verdict::Outbid,
-        (_, Incumbent) => Verdict::Ignore,
+        (_, Incumbent) if is_claim_or_digest => Judgement::Outbid,
+        (_, Incumbent) => Judgement::Ignore,
         // Rule 5: a host stays if its rival has no guests. That rival has most likely only lost its network.
-        (_, Host) if via == Via::Hello && case.is_lone => Verdict::Ignore,
+        (_, Host) if via == Via::Hello && case.is_lone => Judgement::Ignore,
         // Rule 2: a guest that hears its host follows no other, as in Raft (D. Ongaro, *Consensus: Bridging Theory and
         // Practice*, 2014, section 4.2.3).
-        (_, GuestOfAnother) if via != Via::Deferred => Verdict::Defer,
+        (_, GuestOfAnother) if via != Via::Deferred => Judgement::Defer,
         // Rule 1: nobody follows a term that is over. A host claims the next term, and so does a guest that has the
         // news from its own host.
-        (_, Host | GuestOfSender) if is_over => Verdict::Succeed,
-        (_, Searching) if is_over => Verdict::Note,
-        _ if is_over => Verdict::Ignore,
+        (_, Host | GuestOfSender) if is_over => Judgement::Succeed,
+        (_, Searching) if is_over => Judgement::Note,
+        _ if is_over => Judgement::Ignore,
         // Otherwise the higher term wins.
-        _ => Verdict::Follow,
+        _ => Judgement::Follow,
     }
 }
 
@@ -383,33 +383,33 @@ impl Election {
 
 /// What leads to a transition.
 impl Election {
-    /// Has a peer's claim [judged](judge), and carries out the verdict. `claim` is `None` if the peer knows no term.
+    /// Has a peer's claim [judged](judge), and carries out the judgement. `claim` is `None` if the peer knows no term.
     fn receive_claim(&mut self, link: LinkId, claim: Option<Claim>, via: Via, context: &Context) {
         let Some(sender) = context.peers.get(link) else { return };
         let known_term = context.state.host_term();
         let position = self.position(link, sender.player(), context);
-        let verdict = judge(context.case(sender, claim, via, position));
+        let judgement = judge(context.case(sender, claim, via, position));
 
-        match (verdict, claim) {
-            (Verdict::Answer, _) => self.events.push(Event::SendClaim(link)),
+        match (judgement, claim) {
+            (Judgement::Answer, _) => self.events.push(Event::SendClaim(link)),
             // Deferring needs no work: the claim is stored in its sender's `Peer`, where `due_claims` finds it.
-            (Verdict::Ignore | Verdict::Defer, _) | (_, None) => {}
-            (Verdict::Refuse, _) => self.events.push(Event::Refuse(link)),
-            (Verdict::MeetHolder, Some(claim)) => {
+            (Judgement::Ignore | Judgement::Defer, _) | (_, None) => {}
+            (Judgement::Refuse, _) => self.events.push(Event::Refuse(link)),
+            (Judgement::MeetHolder, Some(claim)) => {
                 if let Some(address) = context.address_if_worth_dialling(claim.term.host.player) {
                     self.events.push(Event::Dial(address));
                 }
             }
-            (Verdict::Outbid, Some(claim)) if via == Via::Admission => {
+            (Judgement::Outbid, Some(claim)) if via == Via::Admission => {
                 _ = self.outbid(claim.term, context);
             }
-            (Verdict::Outbid, Some(claim)) => self.contest(sender.player(), link, claim, context),
-            (Verdict::Note, Some(claim)) => self.events.push(Event::Learned(claim)),
-            (Verdict::Succeed, Some(claim)) => {
+            (Judgement::Outbid, Some(claim)) => self.contest(sender.player(), link, claim, context),
+            (Judgement::Note, Some(claim)) => self.events.push(Event::Learned(claim)),
+            (Judgement::Succeed, Some(claim)) => {
                 self.events.push(Event::Learned(claim));
                 self.become_host(Cause::TermOver, Some(claim.term), context);
             }
-            (Verdict::Follow, Some(claim)) => {
+            (Judgement::Follow, Some(claim)) => {
                 self.events.push(Event::Learned(claim));
                 // The former host may still be running. Tell it the new term, so that it stops counting this guest as a
                 // follower.

@@ -145,5 +145,5 @@ pub use {
 /// The election's rules for a claim, for the model check.
 #[doc(hidden)]
 pub mod claims {
-    pub use crate::election::{Case, Position, Verdict, Via, judge};
+    pub use crate::election::{Case, Judgement, Position, Via, judge};
 }

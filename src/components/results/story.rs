@@ -19,7 +19,7 @@ use crate::text::{self, Words};
 use crate::view_model::{self, Mood, Row, Scorecard};
 
 #[derive(PartialEq, Properties)]
-pub(crate) struct VerdictProps {
+pub(crate) struct RoundStoryProps {
     pub(crate) snapshot: Rc<Snapshot>,
     /// Something notable about the reader's round.
     #[prop_or_default]
@@ -35,7 +35,9 @@ pub(crate) struct VerdictProps {
 /// The origin of the pot, one remark about the round, the outlook for the match, and the rule of a twisted round that
 /// follows.
 #[component]
-pub(crate) fn Verdict(VerdictProps { snapshot, feat, omits_pot, children }: &VerdictProps) -> Html {
+pub(crate) fn RoundStory(
+    RoundStoryProps { snapshot, feat, omits_pot, children }: &RoundStoryProps,
+) -> Html {
     let words = use_words();
     // The rule of the next round matters more than the origin of the last pot.
     let next_rule = snapshot.next_rule();

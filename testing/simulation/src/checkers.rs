@@ -15,7 +15,7 @@ mod step;
 mod succession;
 mod twists;
 
-pub(crate) use agreement::Verdict;
+pub(crate) use agreement::Convergence;
 pub(crate) use input::BeforeInput;
 pub(crate) use twists::TwistedPresses;
 
@@ -196,7 +196,7 @@ impl Checkers {
         &mut self,
         scene: &Scene,
         healed_at: Moment,
-    ) -> Result<Verdict, Violation> {
+    ) -> Result<Convergence, Violation> {
         self.agreement.check(scene, healed_at, &self.clocks)
     }
 

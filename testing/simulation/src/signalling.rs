@@ -5,7 +5,7 @@ use core::ops::{Index, IndexMut};
 use core::time::Duration;
 use std::collections::BTreeMap;
 
-use broker::relay::{Relay, RelayConfig, Verdict};
+use broker::relay::{Disposition, Relay, RelayConfig};
 use broker::{Broker, CloseReason};
 use seesaw_protocol::id::Address;
 use seesaw_protocol::limits;
@@ -387,20 +387,20 @@ impl Signalling {
         let relay = self.server.relay.as_mut().expect("a page sends frames only to a relay");
         let now = env.now().at_server();
         match relay.receive(now, socket, &bytes).0 {
-            Verdict::Echo => self.transmit(env, socket, FromServer::Frame(bytes)),
-            Verdict::Pass(parcel) => {
+            Disposition::Echo => self.transmit(env, socket, FromServer::Frame(bytes)),
+            Disposition::Pass(parcel) => {
                 if let Some(to) = relay.deliver(now, &parcel) {
                     self.transmit(env, to, FromServer::Frame(parcel.frame));
                 }
             }
-            Verdict::Invalid => {
+            Disposition::Invalid => {
                 self.transmit(env, socket, FromServer::Closed);
                 env.queue.after(
                     Duration::ZERO,
                     Event::SocketGone { socket: self.server.sockets[&socket] },
                 );
             }
-            Verdict::OverLimit | Verdict::Unregistered => {}
+            Disposition::OverLimit | Disposition::Unregistered => {}
         }
     }
 

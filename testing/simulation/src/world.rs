@@ -12,7 +12,7 @@ use seesaw_room::engine::{Queued, Transfer};
 use seesaw_room::{Command, Input, RefusalReason};
 
 use crate::byzantine::{Act, ByzantinePlayers};
-use crate::checkers::{BeforeInput, Checkers, TwistedPresses, Verdict};
+use crate::checkers::{BeforeInput, Checkers, Convergence, TwistedPresses};
 use crate::describe;
 use crate::environment::Environment;
 use crate::event::Event;
@@ -408,7 +408,7 @@ impl World<'_> {
             self.dismiss_byzantine_players();
         }
         match self.checkers.agreement(&self.scene, healed_at) {
-            Ok(verdict) => verdict == Verdict::Over,
+            Ok(verdict) => verdict == Convergence::Over,
             Err(violation) => {
                 self.fail(violation);
                 true

@@ -3,7 +3,7 @@
 use std::net::{IpAddr, Ipv4Addr};
 use std::time::Duration;
 
-use broker::relay::{Parcel, Relay, RelayConfig, Verdict};
+use broker::relay::{Disposition, Parcel, Relay, RelayConfig};
 use broker::{Event, PeerId, Rate, SocketId, Source};
 use seesaw_protocol::id::{Address, PlayerId, RoomId};
 use seesaw_protocol::peer::Channel;
@@ -36,7 +36,7 @@ fn frame(channel: Channel, peer: u64, bytes: usize) -> Vec<u8> {
 
 /// The socket that gets a control frame from one player to another.
 fn reached(relay: &mut Relay, from: u64, to: u64) -> Option<SocketId> {
-    let Verdict::Pass(parcel) =
+    let Disposition::Pass(parcel) =
         relay.receive(START, SocketId(from), &frame(Channel::Control, to, 1)).0
     else {
         return None;
@@ -56,8 +56,8 @@ fn a_frame_reaches_players_of_its_senders_game_only() {
     relay.observe(&Event::Registered { socket: SocketId(4), id: id(1, 4) });
     let sockets = [2, 3, 4].map(|to| reached(&mut relay, 1, to));
     assert_eq!(sockets, [Some(SocketId(2)), None, None]);
-    assert_eq!(relay.receive(START, SocketId(1), &[0]).0, Verdict::Echo);
-    assert_eq!(relay.receive(START, SocketId(1), &[1, 2]).0, Verdict::Invalid);
+    assert_eq!(relay.receive(START, SocketId(1), &[0]).0, Disposition::Echo);
+    assert_eq!(relay.receive(START, SocketId(1), &[1, 2]).0, Disposition::Invalid);
 }
 
 #[test]
@@ -88,16 +88,17 @@ fn beyond_each_limit_live_frames_are_dropped_and_control_frames_wait() {
         for (game, player, from) in [(1, 1, 1), (1, 2, 2), (2, 3, 1)] {
             join(&mut relay, game, player, from);
         }
-        let (verdict, until) =
+        let (disposition, until) =
             relay.receive(START, SocketId(1), &frame(Channel::Control, 2, 2_000));
-        assert!(matches!(verdict, Verdict::Pass(_)));
+        assert!(matches!(disposition, Disposition::Pass(_)));
         assert!(until > START + Duration::from_secs(10));
         // A new socket has the debts of the old one.
         relay.disconnect(SocketId(1));
         relay.sweep(START);
         join(&mut relay, 1, 1, 1);
         let live = frame(Channel::Live, 9, 1);
-        let is_limited = |from| relay.receive(START, SocketId(from), &live).0 == Verdict::OverLimit;
+        let is_limited =
+            |from| relay.receive(START, SocketId(from), &live).0 == Disposition::OverLimit;
         assert_eq!([1, 2, 3].map(is_limited), are_limited, "{config:?}");
     }
 }

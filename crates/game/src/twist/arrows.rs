@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use super::dice::Dice;
-use super::referee::{Foul, Press, Verdict};
+use super::referee::{Foul, Press, Ruling};
 use super::{GRACE, Signal};
 use crate::action::Direction;
 
@@ -83,14 +83,14 @@ impl Arrows {
         (Signal::Arrow(turn.side), turn.until)
     }
 
-    pub(super) fn judge(self, Press { direction, since_start, .. }: Press) -> Verdict {
+    pub(super) fn judge(self, Press { direction, since_start, .. }: Press) -> Ruling {
         let turn = self.turn_at(since_start);
         if direction == turn.side {
-            Verdict::Counts
+            Ruling::Counts
         } else if since_start < turn.from + GRACE {
-            Verdict::Ignored
+            Ruling::Ignored
         } else {
-            Verdict::Foul { foul: Foul::WrongSide, wait: since_start..since_start + Self::WAIT }
+            Ruling::Foul { foul: Foul::WrongSide, wait: since_start..since_start + Self::WAIT }
         }
     }
 }

@@ -6,7 +6,7 @@
 use core::time::Duration;
 
 use super::Signal;
-use super::referee::{Foul, Press, Verdict};
+use super::referee::{Foul, Press, Ruling};
 
 /// The tempo at the start and at the end of a round, in beats in 1,000 seconds. It rises evenly between them.
 const TEMPO: (u64, u64) = (2_000, 3_500);
@@ -46,15 +46,15 @@ impl Beats {
     }
 
     /// The first press has no gap that could be wrong. After that, the previous press need not have counted.
-    pub(super) fn judge(self, press: Press, previous: Option<Press>) -> Verdict {
-        let Some(previous) = previous else { return Verdict::Counts };
+    pub(super) fn judge(self, press: Press, previous: Option<Press>) -> Ruling {
+        let Some(previous) = previous else { return Ruling::Counts };
         let gap = press.at.saturating_since(previous.at);
         let beat = self.gap_after(previous.since_start);
         if gap.abs_diff(beat) <= Self::TOLERANCE {
-            return Verdict::Counts;
+            return Ruling::Counts;
         }
         let foul = if gap < beat { Foul::TooFast } else { Foul::TooSlow };
-        Verdict::Foul { foul, wait: Duration::ZERO..Duration::ZERO }
+        Ruling::Foul { foul, wait: Duration::ZERO..Duration::ZERO }
     }
 }
 

@@ -4,7 +4,7 @@ use core::ops::Range;
 use core::time::Duration;
 
 use super::dice::Dice;
-use super::referee::{Foul, Press, Verdict};
+use super::referee::{Foul, Press, Ruling};
 use super::{GRACE, Signal};
 
 /// The shortest and the longest green, in milliseconds. It varies so much that nobody can count on it.
@@ -88,14 +88,14 @@ impl Lights {
     }
 
     /// `wait` is what the player's earlier presses on red have cost last.
-    pub(super) fn judge(self, press: Press, wait: &Range<Duration>) -> Verdict {
+    pub(super) fn judge(self, press: Press, wait: &Range<Duration>) -> Ruling {
         let (Signal::Light(Light::Red), green) = self.signal_until(press.since_start) else {
-            return Verdict::Counts;
+            return Ruling::Counts;
         };
         let is_same_stop = wait.start == green;
         let waits_until = if is_same_stop { wait.end } else { green };
         let end = (waits_until + Self::WAIT).min(green + Self::MAX_WAIT);
-        Verdict::Foul { foul: Foul::OnRed, wait: green..end }
+        Ruling::Foul { foul: Foul::OnRed, wait: green..end }
     }
 }
 

@@ -33,7 +33,7 @@ pub enum Foul {
 }
 
 /// What a twist makes of a press, before a running wait is considered.
-pub(super) enum Verdict {
+pub(super) enum Ruling {
     Counts,
     /// The press does not count, and costs nothing.
     Ignored,
@@ -57,20 +57,20 @@ pub struct Referee {
 impl Referee {
     /// Records a press, and returns whether it counts.
     pub fn judge(&mut self, rule: Rule, press: Press) -> bool {
-        let verdict = match rule {
+        let ruling = match rule {
             Rule::Light(lights) => lights.judge(press, &self.wait),
             Rule::Arrow(arrows) => arrows.judge(press),
             Rule::Beat(beats) => beats.judge(press, self.previous),
         };
         self.previous = Some(press);
 
-        match verdict {
-            Verdict::Counts if self.held_for(press.since_start).is_none() => {
+        match ruling {
+            Ruling::Counts if self.held_for(press.since_start).is_none() => {
                 self.last_foul = None;
                 return true;
             }
-            Verdict::Counts | Verdict::Ignored => {}
-            Verdict::Foul { foul, wait } => {
+            Ruling::Counts | Ruling::Ignored => {}
+            Ruling::Foul { foul, wait } => {
                 self.last_foul = Some(foul);
                 self.fouls = self.fouls.saturating_add(1);
                 self.wait = wait;

@@ -150,7 +150,7 @@ impl Place {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::{Label, Replica, Verdict, World};
+    use crate::model::{Assessment, Label, Replica, World};
 
     /// The world after each step of a scene.
     fn worlds(name: &str) -> Vec<World> {
@@ -170,9 +170,9 @@ mod tests {
             let Scene { name, steps, .. } = SCENES[place.scene];
             let script = steps.iter().flat_map(|(_, step)| Action::decode_all(step).unwrap());
             assert_eq!(place.history().actions(), script.collect::<Vec<_>>(), "{name}");
-            let verdict = Verdict::of(&place.history().replay());
-            assert!(verdict.agree, "{name}: {verdict:?}");
-            assert!(!verdict.is_wrong(), "{name}: {verdict:?}");
+            let assessment = Assessment::of(&place.history().replay());
+            assert!(assessment.agree, "{name}: {assessment:?}");
+            assert!(!assessment.is_wrong(), "{name}: {assessment:?}");
         }
     }
 
@@ -188,7 +188,7 @@ mod tests {
 
     #[test]
     fn replicas_with_one_value_and_different_tables_do_not_agree() {
-        assert!(!Verdict::of(&worlds("overwrite")[0]).agree);
+        assert!(!Assessment::of(&worlds("overwrite")[0]).agree);
     }
 
     #[test]
@@ -201,7 +201,7 @@ mod tests {
     #[test]
     fn only_an_observed_remove_set_keeps_both_a_removal_and_a_return() {
         assert_eq!(values("removal")[1..], [[2, 2], [1, 2], [2, 2], [1, 1], [1, 1], [2, 2]]);
-        let lost: Vec<_> = worlds("removal").iter().map(|it| Verdict::of(it).lost).collect();
+        let lost: Vec<_> = worlds("removal").iter().map(|it| Assessment::of(it).lost).collect();
         assert_eq!(lost, [0, 0, 0, 1, 0, 1, 0]);
     }
 

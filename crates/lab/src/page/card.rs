@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::figures::{CALM, Character, GLAD, LEFT, RIGHT, TICK, WORRIED, colour, icon};
 use super::{Msg, Tools};
 use crate::model::{
-    Action, CLOCK_ERROR_S, Column, Id, Label, NODE, Replica, Rule, Side, Table, Verdict, World,
+    Action, Assessment, CLOCK_ERROR_S, Column, Id, Label, NODE, Replica, Rule, Side, Table, World,
 };
 use crate::text::{NAMES, Words, fill, signed};
 
@@ -55,7 +55,7 @@ fn seesaw(id: Id, world: &World) -> Html {
     let replica = &world.replicas()[id];
     let mood = match world.counted(id) {
         _ if world.error(id) != 0 => WORRIED,
-        counted if counted > 0 && counted == Verdict::of(world).made => GLAD,
+        counted if counted > 0 && counted == Assessment::of(world).made => GLAD,
         _ => CALM,
     };
     let lean = if world.setup().rule.is_of_sets() { 0 } else { replica.value() };

@@ -1,4 +1,4 @@
-//! What the page says: its heading and scenes, the sentence of a step, and the verdict.
+//! What the page says: its heading and scenes, the sentence of a step, and the assessment.
 
 use std::rc::Rc;
 
@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::figures::{BEFORE, icon};
 use super::{Button, Msg, Tools};
-use crate::model::{History, LinkError, MAX_ACTIONS, Place, SCENES, Situation, Verdict, World};
+use crate::model::{Assessment, History, LinkError, MAX_ACTIONS, Place, SCENES, Situation, World};
 use crate::text::fill;
 
 #[derive(PartialEq, Properties)]
@@ -82,26 +82,28 @@ pub(super) fn Guide(GuideProps { tools, situation, world, left_step, error }: &G
 }
 
 #[derive(PartialEq, Properties)]
-pub(super) struct VerdictLineProps {
+pub(super) struct AssessmentLineProps {
     pub(super) tools: Rc<Tools>,
-    pub(super) verdict: Verdict,
+    pub(super) assessment: Assessment,
 }
 
 /// The line that says whether the replicas agree, and how many presses are made and counted.
 #[component]
-pub(super) fn VerdictLine(&VerdictLineProps { ref tools, verdict }: &VerdictLineProps) -> Html {
+pub(super) fn AssessmentLine(
+    &AssessmentLineProps { ref tools, assessment }: &AssessmentLineProps,
+) -> Html {
     let words = &tools.words;
     let (sign, agreement) =
-        if verdict.agree { ("=", words.agree()) } else { ("≠", words.differ()) };
+        if assessment.agree { ("=", words.agree()) } else { ("≠", words.differ()) };
     html! {
-        <p class="lab-verdict" aria-live="polite" aria-atomic="true" data-agree={verdict.agree.then_some("")}
-            data-wrong={verdict.is_wrong().then_some("")}>
+        <p class="lab-assessment" aria-live="polite" aria-atomic="true" data-agree={assessment.agree.then_some("")}
+            data-wrong={assessment.is_wrong().then_some("")}>
             <b><i aria-hidden="true">{ sign }</i>{ agreement }</b>{ " " }
             <span>
-                { format!("{} · {}", fill(words.made(), &[&verdict.made.to_string()]), words.counts(verdict)) }
+                { format!("{} · {}", fill(words.made(), &[&assessment.made.to_string()]), words.counts(assessment)) }
             </span>{ " " }
-            if verdict.is_wrong() {
-                <strong>{ words.errors(verdict) }</strong>
+            if assessment.is_wrong() {
+                <strong>{ words.errors(assessment) }</strong>
             }
         </p>
     }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use super::{Msg, Tools};
-use crate::model::{History, Payload, REPLICAS, Rule, Setup, Verdict};
+use crate::model::{Assessment, History, Payload, REPLICAS, Rule, Setup};
 
 #[derive(PartialEq, Properties)]
 pub(super) struct SettingsProps {
@@ -24,11 +24,11 @@ pub(super) fn Settings(SettingsProps { tools, history }: &SettingsProps) -> Html
     };
     let rule = |&rule: &Rule| {
         let other = history.under(Setup { rule, ..setup });
-        let verdict = Verdict::of(&other.replay());
+        let assessment = Assessment::of(&other.replay());
         let outcome =
-            if verdict.is_wrong() { words.errors(verdict) } else { words.counts(verdict) };
+            if assessment.is_wrong() { words.errors(assessment) } else { words.counts(assessment) };
         let outcome =
-            html! { <small data-wrong={verdict.is_wrong().then_some("")}>{ outcome }</small> };
+            html! { <small data-wrong={assessment.is_wrong().then_some("")}>{ outcome }</small> };
         choice(other, words.rule_name(rule).into(), Some(outcome))
     };
     let payload = |payload: Payload| {

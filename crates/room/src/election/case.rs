@@ -57,7 +57,7 @@ pub enum Position {
 
 /// The answer to a claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Verdict {
+pub enum Judgement {
     /// Nothing changes.
     Ignore,
     /// Tell the sender the known term, which is higher.

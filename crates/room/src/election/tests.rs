@@ -14,9 +14,11 @@ impl Election {
 
 #[test]
 fn the_first_rule_that_matches_judges_a_claim() {
+    use Judgement::{
+        Answer as A, Defer as D, Follow as F, Ignore as I, MeetHolder as M, Note as N,
+    };
+    use Judgement::{Outbid as O, Refuse as R, Succeed as S};
     use Position::{GuestOfAnother, GuestOfSender, GuestOnOtherLink, Host, Incumbent, Searching};
-    use Verdict::{Answer as A, Defer as D, Follow as F, Ignore as I, MeetHolder as M, Note as N};
-    use Verdict::{Outbid as O, Refuse as R, Succeed as S};
 
     let positions = [Incumbent, Host, GuestOfSender, GuestOnOtherLink, GuestOfAnother, Searching];
     // A member claims the next term for itself.
@@ -58,10 +60,10 @@ fn the_first_rule_that_matches_judges_a_claim() {
         (Case { is_over: true, ..deferred }, [I, S, S, I, I, N]),
     ];
 
-    for (row, (case, verdicts)) in table.into_iter().enumerate() {
+    for (row, (case, judgements)) in table.into_iter().enumerate() {
         assert_eq!(
             positions.map(|position| judge(Case { position, ..case })),
-            verdicts,
+            judgements,
             "row {row}"
         );
     }

@@ -49,7 +49,7 @@ const OLD_REPORTS_SHOWN: Duration = Duration::from_secs(2);
 
 /// The result of a look at the agreement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Verdict {
+pub(crate) enum Convergence {
     /// The agreement has held long enough: the run is over.
     Over,
     /// The run goes on.
@@ -105,12 +105,12 @@ impl AgreementChecker {
         scene: &Scene,
         healed_at: Moment,
         clocks: &ClockChecker,
-    ) -> Result<Verdict, Violation> {
+    ) -> Result<Convergence, Violation> {
         let now = scene.env.now();
         let healthy_for = now.since(healed_at);
         if healthy_for < AFTERMATH {
             self.agreed_at = None;
-            return Ok(Verdict::NotYet);
+            return Ok(Convergence::NotYet);
         }
         let since = healed_at.max(self.quiet_until);
         let agreement =
@@ -119,19 +119,19 @@ impl AgreementChecker {
             (Ok(()), None) => {
                 self.agreed_at = Some(now);
                 self.agreement_ms = u64::try_from(healthy_for.as_millis()).unwrap_or(u64::MAX);
-                Ok(Verdict::NotYet)
+                Ok(Convergence::NotYet)
             }
-            (Ok(()), Some(at)) if now.since(at) >= HOLDS => Ok(Verdict::Over),
-            (Ok(()), Some(_)) => Ok(Verdict::NotYet),
+            (Ok(()), Some(at)) if now.since(at) >= HOLDS => Ok(Convergence::Over),
+            (Ok(()), Some(_)) => Ok(Convergence::NotYet),
             (Err(Disagreement::Presence(..)), Some(at)) if now.since(at) < FIRST_ANSWER => {
                 self.agreed_at = None;
-                Ok(Verdict::NotYet)
+                Ok(Convergence::NotYet)
             }
             (Err(disagreement), Some(_)) => Err(Violation::Relapsed(disagreement)),
             (Err(disagreement), None) if healthy_for > bound(scene) && now >= self.quiet_until => {
                 Err(Violation::Disagree(disagreement))
             }
-            (Err(_), None) => Ok(Verdict::NotYet),
+            (Err(_), None) => Ok(Convergence::NotYet),
         }
     }
 

@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::model::history::tests::{any_history, history};
-use crate::model::{History, Payload, Verdict};
+use crate::model::{Assessment, History, Payload};
 
 /// The world after these actions, among three replicas.
 fn after(rule: Rule, payload: Payload, actions: &str) -> World {
@@ -37,15 +37,15 @@ fn assert_converges(history: &History) {
     let mut value = 0;
     for &action in history.actions() {
         assert!(world.apply(action));
-        assert!(!Verdict::of(&world).is_wrong(), "after {action}");
+        assert!(!Assessment::of(&world).is_wrong(), "after {action}");
         if let Action::Press(_, side) = action {
             made += 1;
             value += if side == Side::Right { 1 } else { -1 };
         }
     }
     let world = healed(world);
-    let expected = Verdict { agree: true, made, counted: (made, made), lost: 0, surplus: 0 };
-    assert_eq!(Verdict::of(&world), expected);
+    let expected = Assessment { agree: true, made, counted: (made, made), lost: 0, surplus: 0 };
+    assert_eq!(Assessment::of(&world), expected);
     assert_eq!(values(&world), vec![value; history.setup().replicas]);
 }
 
@@ -57,7 +57,7 @@ proptest! {
 
     #[test]
     fn an_observed_remove_set_loses_no_press(history in any_history(Rule::ObservedRemove)) {
-        prop_assert!(!Verdict::of(&history.replay()).is_wrong());
+        prop_assert!(!Assessment::of(&history.replay()).is_wrong());
     }
 
     #[test]
@@ -78,23 +78,23 @@ proptest! {
     fn every_rival_replays_the_same_history(
         history in prop::sample::select(&Rule::ALL[..]).prop_flat_map(any_history),
     ) {
-        let made = Verdict::of(&history.replay()).made;
+        let made = Assessment::of(&history.replay()).made;
         for &rule in history.setup().rule.rivals() {
             let rival = history.under(Setup { rule, ..history.setup() });
             prop_assert_eq!(rival.actions(), history.actions());
-            prop_assert_eq!(Verdict::of(&healed(rival.replay())).made, made);
+            prop_assert_eq!(Assessment::of(&healed(rival.replay())).made, made);
         }
     }
 }
 
 #[test]
 fn the_wrong_rules_lose_or_double_presses_of_one_history() {
-    let verdict = |rule| {
-        let verdict = Verdict::of(&after(rule, Payload::Whole, "r0 r1 s01 m0 s10 m0"));
-        (verdict.lost, verdict.surplus)
+    let assessment = |rule| {
+        let assessment = Assessment::of(&after(rule, Payload::Whole, "r0 r1 s01 m0 s10 m0"));
+        (assessment.lost, assessment.surplus)
     };
     let rules = [Rule::Maximum, Rule::Overwrite, Rule::LastWriter, Rule::Add];
-    assert_eq!(rules.map(verdict), [(0, 0), (1, 0), (1, 0), (0, 1)]);
+    assert_eq!(rules.map(assessment), [(0, 0), (1, 0), (1, 0), (0, 1)]);
 }
 
 #[test]

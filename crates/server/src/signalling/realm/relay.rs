@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use broker::relay::{Parcel, Relay, RelayConfig, Verdict};
+use broker::relay::{Disposition, Parcel, Relay, RelayConfig};
 use broker::{Input, SocketId};
 use seesaw_protocol::relay::Frame;
 use tokio::time::Instant;
@@ -77,7 +77,7 @@ impl State {
     fn relay(&mut self, socket: SocketId, message: &[u8]) -> Result<bool, CloseFrame> {
         let Some(Relaying { relay, .. }) = &mut self.relaying else { return Ok(false) };
         let Some(source) = relay.source(socket) else { return Ok(false) };
-        let (verdict, paid_at) = relay.receive(self.now, socket, message);
+        let (disposition, paid_at) = relay.receive(self.now, socket, message);
         self.broker.note_activity(socket, paid_at.max(self.now));
         let outbox = self.outboxes.get(&socket);
         if let Some(outbox) = outbox
@@ -85,18 +85,20 @@ impl State {
         {
             outbox.pause(paid_at);
         }
-        match (verdict, outbox) {
-            (Verdict::Echo, Some(outbox)) => {
+        match (disposition, outbox) {
+            (Disposition::Echo, Some(outbox)) => {
                 // If the outbox is full, drop the echo: the missing answer tells the client that its path does not
                 // work.
                 let _ = outbox.send(Outgoing::binary(message), source, self.outbox_bytes);
             }
-            (Verdict::Pass(parcel), _) => self.pass(parcel),
-            (Verdict::OverLimit, _) => self.count(|statistics| &mut statistics.over_limit),
-            (Verdict::Echo | Verdict::Unregistered, _) => {
+            (Disposition::Pass(parcel), _) => self.pass(parcel),
+            (Disposition::OverLimit, _) => self.count(|statistics| &mut statistics.over_limit),
+            (Disposition::Echo | Disposition::Unregistered, _) => {
                 self.input(Input::Frame { socket, bytes: message.len() });
             }
-            (Verdict::Invalid, _) => return Err(CloseFrame::new(1003, "not a frame of the relay")),
+            (Disposition::Invalid, _) => {
+                return Err(CloseFrame::new(1003, "not a frame of the relay"));
+            }
         }
         Ok(true)
     }

@@ -4,7 +4,7 @@
 
 use std::cmp::Ordering;
 
-use seesaw_room::claims::{Case, Position, Verdict, Via, judge};
+use seesaw_room::claims::{Case, Judgement, Position, Via, judge};
 
 use super::model::{Game, NO_HOST_STEPS_DOWN_ON_HEARSAY, TERMS_RISE};
 use super::steps::is_dead;
@@ -129,21 +129,21 @@ impl Game {
     ) {
         let known = world.tabs[me].host_term;
         let was_host = world.is_host(me);
-        let verdict = judge(self.case(world, me, peer, term, via, is_lone));
-        if matches!(verdict, Verdict::Note | Verdict::Succeed | Verdict::Follow) {
+        let judgement = judge(self.case(world, me, peer, term, via, is_lone));
+        if matches!(judgement, Judgement::Note | Judgement::Succeed | Judgement::Follow) {
             if self.is_lower(term, known) {
                 world.broken = Some(TERMS_RISE);
             }
             world.tabs[me].host_term = term;
         }
-        match verdict {
-            Verdict::Ignore | Verdict::Defer | Verdict::Note => {}
-            Verdict::Answer => world.send(me, peer, Message::Claim(known)),
-            Verdict::MeetHolder => meet(world, me, term.host.player),
-            Verdict::Outbid => self.outbid(world, me, term),
-            Verdict::Succeed => self.claim(world, me),
-            Verdict::Follow => self.follow_host_term(world, me),
-            Verdict::Refuse => unreachable!("every number is possible in the model"),
+        match judgement {
+            Judgement::Ignore | Judgement::Defer | Judgement::Note => {}
+            Judgement::Answer => world.send(me, peer, Message::Claim(known)),
+            Judgement::MeetHolder => meet(world, me, term.host.player),
+            Judgement::Outbid => self.outbid(world, me, term),
+            Judgement::Succeed => self.claim(world, me),
+            Judgement::Follow => self.follow_host_term(world, me),
+            Judgement::Refuse => unreachable!("every number is possible in the model"),
         }
         if was_host && !world.is_host(me) && via != Via::Hello && term.host.player != peer {
             world.broken = Some(NO_HOST_STEPS_DOWN_ON_HEARSAY);

@@ -4,7 +4,7 @@ use super::{Replica, Rule, World};
 
 /// The numbers of the line that is always shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Verdict {
+pub(crate) struct Assessment {
     pub(crate) agree: bool,
     /// The presses of all replicas.
     pub(crate) made: i64,
@@ -16,7 +16,7 @@ pub(crate) struct Verdict {
     pub(crate) surplus: i64,
 }
 
-impl Verdict {
+impl Assessment {
     pub(crate) fn of(world: &World) -> Self {
         let ids = || 0..world.replicas().len();
         let range = |of: &dyn Fn(usize) -> i64| {
