@@ -1,5 +1,16 @@
 //! Measures the world counter: durable increments beside Redis, the time until all subscribers know
 //! of a change, and the time until all nodes are equal.
+//!
+//! # Method
+//!
+//! Seesaw and Redis run alternately on one core, eleven times each. Redis counts with `INCR`, and runs with `fsync
+//! always` so that it is as durable as Seesaw. Webdis shares Redis's core. Each connection waits for a response before
+//! it sends its next increment, and the final count must equal the number of responses.
+//!
+//! For each new reader, the benchmark sends the three requests that `<seesaw-counter>` sends on a first visit, with a
+//! browser's headers, but opens no WebSocket.
+//!
+//! The time until a change has reached the last of 10,000 subscribers is the median of 20 changes.
 
 pub(crate) mod element;
 

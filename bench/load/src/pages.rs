@@ -1,5 +1,12 @@
 //! Measures a counter for each of many pages: durable increments beside Redis, and what the number of
 //! counters costs three nodes.
+//!
+//! # Method
+//!
+//! The increments are sent on 64 connections. Seesaw and Redis run alternately: each server is measured seven times,
+//! for five seconds at a time.
+//!
+//! Three nodes on one core then share the counters over NATS, and each node increments every counter once.
 
 use std::iter::StepBy;
 use std::net::SocketAddr;

@@ -1,4 +1,10 @@
 //! Measures the memory and the disk that a server needs for many kept rooms.
+//!
+//! # Method
+//!
+//! The benchmark writes 10,000 rooms on 64 connections. Each room gets a piece of 10 kB and three changes of 100 bytes.
+//! The server is then killed and restarted, and every room is read and compared. The memory figure is the higher of two
+//! samples: after the rooms are written, and after they are read.
 
 use std::net::SocketAddr;
 use std::path::Path;

@@ -1,4 +1,14 @@
 //! Measures a signalling server: memory of idle clients, and the cost and the delay of relaying.
+//!
+//! # Method
+//!
+//! The servers run alternately on one core, three times each, and Seesaw's limits on clients are lifted.
+//!
+//! For the message rate, 200 pairs of clients send messages of 1,000 bytes back and forth, one message at a time in
+//! each pair.
+//!
+//! For the memory figure, idle clients connect, and the growth of the server's resident memory (`VmRSS`) is divided by
+//! their number.
 
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};

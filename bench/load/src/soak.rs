@@ -2,6 +2,12 @@
 //!
 //! Each [`Workload`] runs against a server of its own, so that a leak names its cause. The server is measured after a
 //! warm-up, and again after ten times as much work. No workload adds stored data after its warm-up.
+//!
+//! # Method
+//!
+//! The packaged server runs under `prlimit --data=536870912`, and each visitor has a new IP address. The test reads the
+//! resident memory, the data size (`VmData`) and the number of open files. It fails if more files are open at the end,
+//! or if memory has grown by more than the workload's caches plus a tolerance.
 
 mod counters;
 mod downloads;

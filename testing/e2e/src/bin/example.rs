@@ -1,5 +1,10 @@
 //! Measures how soon a click in `examples/shared-counter` is on the screens of seven other members, for `cargo xtask
 //! bench example`. The same browsers take turns with bare pages, which only forward a number and draw it.
+//!
+//! # Method
+//!
+//! Eight browsers join one room, and one of the guests clicks every 107 ms. The figure is how long each click takes to
+//! change the number in the other browsers' DOM.
 
 use std::rc::Rc;
 

@@ -1,22 +1,28 @@
 //! Measures a kept list of our library beside one of Yjs, for `cargo xtask bench library`. The two pages are in
 //! `bench/library`, and take turns in the same browsers. Ours is measured with `--keep-rooms` and without.
-
-// - **Ticks.** In each of five turns, a second page is connected. *The call* is timed in seven bursts of 40 ticks of
-//   random rows. Our page joins the ticks of a burst in its stores, while Yjs stores each tick. For *all that follows*,
-//   a checkbox is clicked 30 times, 107 ms apart. The figure is the CPU time of the page's main thread until 0.6
-//   s after the last click, divided by 30. It includes rendering, sending and storing, and with `--keep-rooms` also the
-//   writes to the server. The clicks begin once the pages have purged what the bursts have overwritten.
-// - **Opening.** Each page opens its long list 15 times from IndexedDB, with its code in the cache and no other page
-//   online. The time ends when the rows are in the document. The application's code starts in `main`, or after the
-//   imports.
-// - **From the server.** Three new browsers open each list while no other page is online.
-// - **Removals.** Each of 100 edits inserts 1,000 rows at random places, and removes random rows until 20 are left. Our
-//   figure is all that a page stores which joins afterwards. That of Yjs is the length of `encodeStateAsUpdate`.
-// - **Visitors.** Two browsers that know a long list visit it in turn, and each ticks a row that nobody has ticked. The
-//   figures are the bodies of the last visitor's requests to the server's store, and of their responses.
-// - **A returning peer.** The figure for Yjs is a state vector and an update in each direction, without a network.
-// - **Beside another build** of our page, whose `dist` folder is the argument. That build is measured with
-//   `--keep-rooms`, and it also makes lists which this build then ticks and opens.
+//!
+//! # Method
+//!
+//! The list's rows have 60 letters and a flag, and each page shows only the last ten rows. Our page keeps its room, and
+//! is built like the examples. The other page has `Y.Map` rows in a `Y.Array`, with y-webrtc and y-indexeddb. All
+//! servers are on loopback.
+//!
+//! - **Ticks.** In each of five turns, a second page is connected. *The call* is timed in seven bursts of 40 ticks of
+//!   random rows. Our page joins the ticks of a burst in its stores, while Yjs stores each tick. For *all that follows*,
+//!   a checkbox is clicked 30 times, 107 ms apart. The figure is the CPU time of the page's main thread until 0.6
+//!   s after the last click, divided by 30. It includes rendering, sending and storing, and with `--keep-rooms` also the
+//!   writes to the server. The clicks begin once the pages have purged what the bursts have overwritten.
+//! - **Opening.** Each page opens its long list 15 times from IndexedDB, with its code in the cache and no other page
+//!   online. The time ends when the rows are in the document. The application's code starts in `main`, or after the
+//!   imports.
+//! - **From the server.** Three new browsers open each list while no other page is online.
+//! - **Removals.** Each of 100 edits inserts 1,000 rows at random places, and removes random rows until 20 are left. Our
+//!   figure is all that a page stores which joins afterwards. That of Yjs is the length of `encodeStateAsUpdate`.
+//! - **Visitors.** Two browsers that know a long list visit it in turn, and each ticks a row that nobody has ticked. The
+//!   figures are the bodies of the last visitor's requests to the server's store, and of their responses.
+//! - **A returning peer.** The figure for Yjs is a state vector and an update in each direction, without a network.
+//! - **Beside another build** of our page, whose `dist` folder is the argument. That build is measured with
+//!   `--keep-rooms`, and it also makes lists which this build then ticks and opens.
 
 use std::path::{Path, PathBuf};
 

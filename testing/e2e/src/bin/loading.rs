@@ -1,5 +1,11 @@
 //! Measures how soon a visitor can use the first page and is in a lobby, and what the browser loads until
 //! then, and how soon an invited player is in the game, for `cargo xtask bench loading`.
+//!
+//! # Method
+//!
+//! The visitor has slow 4G, with a round-trip time of 150 ms and a bandwidth of 1.6 Mbit/s. The browser's CPU is
+//! throttled to a quarter of its speed. The visitor starts a game or joins one immediately, without typing a name. Only
+//! that visitor has the slow network, and its direct WebRTC path is not slowed down.
 
 use std::{iter, time::Duration};
 

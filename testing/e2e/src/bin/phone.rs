@@ -1,5 +1,11 @@
 //! Measures whether a slow phone keeps up with a game, for `cargo xtask bench phone`. One page plays with seven native
 //! bots, and its player taps fast.
+//!
+//! # Method
+//!
+//! A Chromium page emulates the phone. It has 360 × 640 pixels at a pixel ratio of 2, and its main thread is throttled.
+//! Its player taps twelve times a second, without waiting for the page to react. The manual's figure is for a host with
+//! direct connections, at a tenth of the machine's speed.
 
 use std::time::Instant;
 

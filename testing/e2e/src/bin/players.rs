@@ -3,6 +3,19 @@
 //!
 //! The delay is measured between two bots in a process of their own, the *witnesses*. The other bots, the *crowd*, share
 //! one thread and wait for each other, which players on their own devices never do.
+//!
+//! # Method
+//!
+//! A page of 1440 × 900 pixels hosts a round for native bots, each of which presses ten times a second. The delay is
+//! the median time from one witness's press until the other knows of it, without the presses of a round's hidden
+//! finish. The benchmark fails if a press is lost. It counts a link as direct unless the server's metrics show that the
+//! link has used the relay during ten seconds of the round.
+//!
+//! A slow host is a page whose thread DevTools slows down. That page does not paint, which stands in for a graphics
+//! card.
+//!
+//! The manual's figures for a narrow uplink are from such a page too, with bots that press eight times a second. Its
+//! line has a round trip of 150 ms, and `tc tbf` limits the rate. A game of 100 nearly fills two cores.
 
 use std::{
     net::SocketAddr,

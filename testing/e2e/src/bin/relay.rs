@@ -1,4 +1,9 @@
 //! Measures what games cost the server when all their players are relayed, for `cargo xtask bench relay`.
+//!
+//! # Method
+//!
+//! Bots play one round, and each presses ten times a second. All their messages go through the server's relay, without
+//! TLS. The figure is the server's CPU time divided by the length of the round.
 
 use anyhow::Result;
 use e2e::{Crowd, CrowdReport, print_table, run_scenario};

@@ -1,5 +1,18 @@
 //! Measures the game as a player meets it, for `cargo xtask bench show`: two real pages, and native bots for all other
 //! players, beside two pages without a game.
+//!
+//! # Method
+//!
+//! Two browsers, each with a page of 1440 × 900 pixels, play alone or with native bots. One page is the host, and the
+//! other is a guest. The figure is the median delay from a key event in one page until a page has painted the new
+//! count. The bare pages get the same kind of key presses.
+//!
+//! Every player presses seven times a second on average. The pages press for ten seconds, at random intervals from half
+//! to one and a half times the mean. The keys are sent through the DevTools protocol, and nothing polls the pages
+//! meanwhile.
+//!
+//! On a machine with two cores and no graphics card, the browsers draw in software and use about one core. They share
+//! the cores with the bots.
 
 use std::rc::Rc;
 

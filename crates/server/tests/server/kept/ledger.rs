@@ -1,5 +1,10 @@
 //! Keeps a ledger of the changes that a real cluster has confirmed, while the stream's leader is killed again and
 //! again.
+//!
+//! # Method
+//!
+//! Two nodes use three real NATS servers. Eight writers add and compact changes in four rooms, and never resend a lost
+//! change. The stream's leader is killed six times.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

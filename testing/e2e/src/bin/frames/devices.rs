@@ -1,4 +1,10 @@
 //! Measures how many frames of a round the game draws on ordinary devices. One page hosts seven bots.
+//!
+//! # Method
+//!
+//! One page hosts seven native bots, and everybody presses seven times a second. The TV watches eight bots. The figure
+//! is how often the canvas is drawn in ten seconds of a round, at a pixel ratio of 1. The time for which the main
+//! thread is busy includes waiting for a core.
 
 use std::time::{Duration, Instant};
 
