@@ -84,6 +84,19 @@ impl Rounds {
         self.call_again(context)
     }
 
+    /// As the host: calls the lobby again, if a player who is present has another team than the stage says.
+    pub(super) fn record_teams(&mut self, context: &Context, out: &mut Outbox) -> Option<Event> {
+        if !context.role.is_host() {
+            return None;
+        }
+        let lobby = stages::lobby_with_present_teams(context.state(), context.presence())?;
+        // A host who is alone may be cut off, and must not overwrite what the others have chosen meanwhile.
+        if context.presence().is_alone(context.me()) || !may_call_automatically(context, out) {
+            return None;
+        }
+        self.call(lobby, context)
+    }
+
     /// As the host: calls the running round again if players must be added to it. These are latecomers during the
     /// countdown, or the members of a partitioned group. Ends the match if the round's start is impossibly far away.
     pub(super) fn amend_round(&mut self, span: Span, context: &Context) -> Option<Event> {

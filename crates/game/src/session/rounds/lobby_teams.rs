@@ -5,41 +5,30 @@ use alloc::vec::Vec;
 
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
-use seesaw_room::Outbox;
 
-use super::calls::may_call_automatically;
-use super::stages::{chosen_team, present_players};
-use super::{Context, Event, Rounds};
+use crate::profile::GameProfile;
 use crate::rules;
-use crate::stage::{Stage, StageRecord};
 use crate::state::GameState;
 use crate::team::Team;
 
-impl Rounds {
-    /// As the host: calls the lobby again, if a player who is present has another team than the stage says.
-    pub(super) fn record_teams(&mut self, context: &Context, out: &mut Outbox) -> Option<Event> {
-        let state = context.state();
-        let record = state.stage()?;
-        if !context.role.is_host() || record.stage != Stage::Lobby || !record.settings.teams() {
-            return None;
-        }
-        let mut teams =
-            of_roster(state, &record.teams, &present_players(state, context.presence()));
-        if teams.iter().all(|entry| record.teams.contains(entry)) {
-            return None;
-        }
-        // A host who is alone may be cut off, and must not overwrite what the others have chosen meanwhile.
-        if context.presence().is_alone(context.me()) || !may_call_automatically(context, out) {
-            return None;
-        }
-
-        // An absent player keeps its team for its return. The absent come last, so the limit drops them first.
-        let mut absent = record.teams.clone();
-        absent.retain(|&(player, _)| team_of(&teams, player).is_none());
-        teams.append(&mut absent);
-        teams.truncate(PLAYERS);
-        self.call(StageRecord { teams, ..record.clone() }, context)
+/// The teams that a host must record in place of the `recorded` ones. `None` if each player of `roster` already has the
+/// right team there.
+pub(super) fn to_record(
+    state: &GameState,
+    recorded: &[(PlayerId, Team)],
+    roster: &[PlayerId],
+) -> Option<Vec<(PlayerId, Team)>> {
+    let mut teams = of_roster(state, recorded, roster);
+    if teams.iter().all(|entry| recorded.contains(entry)) {
+        return None;
     }
+
+    // An absent player keeps its team for its return. The absent come last, so the limit drops them first.
+    let mut absent = recorded.to_vec();
+    absent.retain(|&(player, _)| team_of(&teams, player).is_none());
+    teams.append(&mut absent);
+    teams.truncate(PLAYERS);
+    Some(teams)
 }
 
 /// The teams of the players in `roster`. Each has the team that it chose, or else its `recorded` one. A newcomer goes to
@@ -85,4 +74,8 @@ pub(super) fn deal_anew(
 
 pub(super) fn team_of(teams: &[(PlayerId, Team)], player: PlayerId) -> Option<Team> {
     teams.iter().find(|&&(other, _)| other == player).map(|&(_, team)| team)
+}
+
+pub(super) fn chosen_team(state: &GameState, player: PlayerId) -> Option<Team> {
+    state.profile(player)?.team()
 }

@@ -14,8 +14,7 @@ use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::profile::Profile;
 use seesaw_protocol::time::RoomTime;
 
-use super::lobby_teams;
-use crate::profile::GameProfile;
+use super::lobby_teams::{self, chosen_team};
 use crate::result::MatchResult;
 use crate::settings::Settings;
 use crate::snapshot::StartGate;
@@ -211,10 +210,6 @@ fn proposed_teams<'a>(
     teams
 }
 
-pub(super) fn chosen_team(state: &GameState, player: PlayerId) -> Option<Team> {
-    state.profile(player)?.team()
-}
-
 /// The result of the round of `record`, called at `now`.
 pub(super) fn result(state: &GameState, record: &StageRecord, now: RoomTime) -> StageRecord {
     let next_at = record.settings.pause().map(|pause| now + pause);
@@ -340,4 +335,17 @@ pub(super) fn lobby_with(
             lobby_teams::deal_anew(state, &record.teams, &present_players(state, presence));
     }
     Some(lobby)
+}
+
+/// The lobby with the teams of the present players. `None` outside a lobby with teams, or if the stage has these teams.
+pub(super) fn lobby_with_present_teams(
+    state: &GameState,
+    presence: &Presence,
+) -> Option<StageRecord> {
+    let record = state.stage()?;
+    if record.stage != Stage::Lobby || !record.settings.teams() {
+        return None;
+    }
+    let teams = lobby_teams::to_record(state, &record.teams, &present_players(state, presence))?;
+    Some(StageRecord { teams, ..record.clone() })
 }
