@@ -92,7 +92,12 @@ impl Application for Game {
             Change::BecameHost(term) => self.begin_hosting(room, term),
             Change::BecameGuest(link) => replication.follow_host(view.now, link, out),
             Change::SteppedDown => replication.end_hosting(view.role, out),
-            Change::Enrolled(link) => replication.welcome_member(link, &view),
+            Change::Enrolled(link) => {
+                replication.welcome_member(link, &view);
+                if let Some(peer) = view.peers.get(link) {
+                    self.attendance.record_newcomer(peer.player());
+                }
+            }
             Change::GuestArrived { link, was_member } => {
                 self.handle_guest_arrival(room, link, was_member);
             }

@@ -21,6 +21,8 @@ use crate::state::GameState;
 pub(super) struct Attendance {
     /// At most [`PLAYERS`], oldest first, and each player once.
     marks: Vec<Mark>,
+    /// As the host: the player who has just become a member, and is about to be recorded as present.
+    newcomer: Option<PlayerId>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -42,6 +44,11 @@ impl Attendance {
         self.marks.push(Mark { player, lobby, expires_at: now + limits::AWAY_TIME });
     }
 
+    /// As the host: records that a player has joined the game for the first time.
+    pub(super) const fn record_newcomer(&mut self, player: PlayerId) {
+        self.newcomer = Some(player);
+    }
+
     /// As the host: marks those who have left without a goodbye, and unmarks those who have come.
     pub(super) fn record_presence(
         &mut self,
@@ -50,10 +57,12 @@ impl Attendance {
         state: &GameState,
         room: &View<'_>,
     ) {
-        // Names are compared, because a person who returns in another browser has a new id.
-        let name = |player| state.profile(player).map(|profile| &profile.name);
-        for &player in came {
-            self.marks.retain(|mark| name(mark.player) != name(player));
+        self.marks.retain(|mark| !came.contains(&mark.player));
+        if let Some(newcomer) = self.newcomer.take() {
+            // A person who returns in another browser has a new id, and is recognised by the name. A member who
+            // returns is somebody else, even with the same name.
+            let name = |player| state.profile(player).map(|profile| &profile.name);
+            self.marks.retain(|mark| name(mark.player) != name(newcomer));
         }
         for &player in left {
             if !room.presence().has_left(player) {

@@ -223,6 +223,23 @@ fn a_guest_who_returns_in_another_browser_is_not_listed_twice() {
 }
 
 #[test]
+fn an_away_guest_stays_listed_when_a_namesake_reloads() {
+    for namesake in [HOST, SUCCESSOR, WATCHER] {
+        let mut clients = group(Place::Lobby);
+        let mut profile = config(GUEST, Opening::Join).profile;
+        profile.name = config(namesake, Opening::Join).profile.name;
+        clients.control(GUEST, Control::Profile(profile));
+        lock_phone(&mut clients, GUEST);
+
+        clients.input(namesake, Input::Unloading);
+        clients.reload(namesake, Opening::Join, SECOND);
+        clients.pass(10 * SECOND);
+
+        assert_away(&clients, &[namesake, GUEST], &[GUEST]);
+    }
+}
+
+#[test]
 fn an_away_guest_delays_no_start_has_no_team_and_is_forgotten_with_the_match() {
     let mut clients = group(Place::Lobby);
     clients.control(HOST, Control::Settings(Settings::default().with_teams(true)));
