@@ -107,10 +107,8 @@ fn gap_template(words: &Words, gap: Gap) -> &'static str {
         Gap::Behind(_) => words.behind(),
         Gap::WinsTie(TieBreak::Balance) => words.wins_tie_by_balance(),
         Gap::WinsTie(TieBreak::Score) => words.wins_tie_by_score(),
-        Gap::WinsTie(TieBreak::Presses) => words.wins_tie_by_presses(),
         Gap::LosesTie(TieBreak::Balance) => words.loses_tie_by_balance(),
         Gap::LosesTie(TieBreak::Score) => words.loses_tie_by_score(),
-        Gap::LosesTie(TieBreak::Presses) => words.loses_tie_by_presses(),
         Gap::Level => words.level_with(),
     }
 }
@@ -266,7 +264,7 @@ mod tests {
         let expected = ["0 points", "0 points", "313 points"];
         assert_eq!(numbers.collect::<Vec<_>>(), expected);
         snapshot.players[1].total_balanced = 86;
-        assert_eq!(own(&snapshot), "3rd of 3 (level with Ana, who pressed more often)");
+        assert_eq!(own(&snapshot), "3rd of 3 (level with Ana, who was more even)");
     }
 
     #[test]
@@ -275,7 +273,6 @@ mod tests {
         for (by, to_winner, to_loser) in [
             (TieBreak::Balance, "but more even", "who was more even"),
             (TieBreak::Score, "but you scored", "but {0} scored"),
-            (TieBreak::Presses, "but more presses", "who pressed more often"),
         ] {
             assert!(gap_template(words, Gap::WinsTie(by)).contains(to_winner), "{by:?}");
             assert!(gap_template(words, Gap::LosesTie(by)).contains(to_loser), "{by:?}");

@@ -861,7 +861,6 @@ catalogue_with_groups! {
         loses_tie {
             loses_tie_by_balance: "level with {0}, who was more even",
             loses_tie_by_score: "level on points, but {0} scored {2} to your {1}",
-            loses_tie_by_presses: "level with {0}, who pressed more often",
         },
         /// In place of `loses_tie_by_score`, if neither player has a point.
         outscored_without_points: "{0} scored {2} in all, and you {1}",
@@ -869,7 +868,6 @@ catalogue_with_groups! {
         wins_tie {
             wins_tie_by_balance: "level with {0}, but more even",
             wins_tie_by_score: "level on points, but you scored {1} and {0} {2}",
-            wins_tie_by_presses: "level with {0}, but more presses",
         },
         /// Stands before the names of the spectators.
         also_watching: "Watching",

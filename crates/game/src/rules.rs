@@ -87,9 +87,8 @@ pub fn outcome_of(tallies: impl IntoIterator<Item = (PlayerId, Tally)>) -> Outco
     Outcome { winners, pot: total.balanced() }
 }
 
-/// A player's result in a match. Greater is better: first by the points, then by the
-/// balanced counts, then by the presses.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+/// A player's result in a match.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Standing {
     /// The points.
     pub points: u64,
@@ -105,6 +104,12 @@ impl Standing {
         self.points = self.points.saturating_add(points);
         self.balanced = self.balanced.saturating_add(tally.balanced());
         self.presses = self.presses.saturating_add(tally.presses());
+    }
+
+    /// A key that orders standings from the best: by more points, and then as [`Tally::rank_key`] orders a round.
+    fn rank_key(self) -> (Reverse<u64>, Reverse<u64>, u64) {
+        let unmatched = self.presses.saturating_sub(self.balanced.saturating_mul(2));
+        (Reverse(self.points), Reverse(self.balanced), unmatched)
     }
 }
 
@@ -127,8 +132,8 @@ pub fn ranks(tallies: &[Tally]) -> Vec<u32> {
     ranks_of(tallies, |tally| tally.rank_key())
 }
 
-/// The ranks in a match, from 1, in the order of the standings. Those who share the win share the
-/// first rank, whatever else they did.
+/// The ranks in a match, from 1, in the order of the standings. More points come first, then the greater sum of balanced
+/// counts, then fewer unmatched presses. Those who share the win share the first rank, whatever else they did.
 #[must_use]
 pub fn match_ranks(standings: &[Standing]) -> Vec<u32> {
     let top_points = most_points(standings.iter());
@@ -136,9 +141,9 @@ pub fn match_ranks(standings: &[Standing]) -> Vec<u32> {
         let has_won = standing.points == top_points && top_points > 0;
         if has_won {
             // Clearing the tie-breakers makes all winners equal.
-            Reverse(Standing { points: top_points, ..Standing::default() })
+            Standing { points: top_points, ..Standing::default() }.rank_key()
         } else {
-            Reverse(standing)
+            standing.rank_key()
         }
     })
 }
@@ -312,14 +317,36 @@ mod tests {
     }
 
     #[test]
-    fn equal_points_are_ordered_by_the_balanced_counts_and_then_by_the_presses() {
+    fn equal_points_are_ordered_by_the_balanced_counts_and_then_by_fewer_unmatched_presses() {
         let standing = |points, balanced, presses| Standing { points, balanced, presses };
         let ranks = |standings: &[Standing]| match_ranks(standings);
         let rest = [standing(0, 9, 30), standing(0, 9, 40), standing(7, 1, 2), standing(0, 10, 20)];
-        assert_eq!(ranks(&rest), [4, 3, 1, 2]);
+        assert_eq!(ranks(&rest), [3, 4, 1, 2]);
         assert_eq!(ranks(&[standing(0, 2, 4), standing(0, 2, 4), standing(0, 1, 9)]), [1, 1, 3]);
         let shared = [standing(7, 5, 9), standing(7, 8, 20), standing(3, 9, 30)];
         assert_eq!(ranks(&shared), [1, 1, 3], "a shared win is a shared first place");
+    }
+
+    #[test]
+    fn the_standings_after_one_round_never_reverse_its_order() {
+        let mut random = fastrand::Rng::with_seed(1);
+        for is_party in [false, true].repeat(500) {
+            let tallies = [A, B, C].map(|player| (player, tally(random.u64(..5), random.u64(..5))));
+            let round = (RoundId { match_no: 1, round_no: 1 }, tallies.into_iter().collect());
+
+            let result = MatchResult::new(Settings::default().with_party(is_party), &[], [round]);
+
+            let rows = || result.rounds[0].players.iter().zip(&result.standings);
+            for (in_round, in_match) in rows() {
+                // A player without a press has no share of a Party's pot, and so fewer points.
+                let behind = rows().filter(|(other, _)| {
+                    other.place > in_round.place && other.points <= in_round.points
+                });
+                for (_, other) in behind {
+                    assert!(in_match.place <= other.place, "{tallies:?}");
+                }
+            }
+        }
     }
 
     #[test]

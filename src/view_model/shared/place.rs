@@ -38,12 +38,10 @@ pub(crate) enum Gap {
 /// What orders two players who have the same number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum TieBreak {
-    /// The smaller difference between the two counts.
+    /// Fewer unmatched presses, in the round or in the match.
     Balance,
     /// The greater sum of the scores in the match.
     Score,
-    /// More presses in the match.
-    Presses,
 }
 
 /// The place of a player; `None` if it has no rank, or nobody has a score yet.
@@ -63,13 +61,9 @@ pub(crate) fn place_of<'a>(snapshot: &'a Snapshot, me: &PlayerSnapshot) -> Optio
 fn gap(snapshot: &Snapshot, me: &PlayerSnapshot, rival: &PlayerSnapshot) -> Gap {
     let is_over = matches!(snapshot.phase, Phase::Podium { .. });
     // After a single round, equal scores give different points only if one player was more even.
-    let tie_break = if !is_over || me.points != rival.points {
-        TieBreak::Balance
-    } else if me.total_balanced != rival.total_balanced {
-        TieBreak::Score
-    } else {
-        TieBreak::Presses
-    };
+    let is_decided_by_score =
+        is_over && me.points == rival.points && me.total_balanced != rival.total_balanced;
+    let tie_break = if is_decided_by_score { TieBreak::Score } else { TieBreak::Balance };
     match (me.rank.cmp(&rival.rank), score(me, snapshot).abs_diff(score(rival, snapshot))) {
         (Ordering::Equal, _) => Gap::Level,
         (Ordering::Less, 0) => Gap::WinsTie(tie_break),
