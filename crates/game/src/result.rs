@@ -143,6 +143,11 @@ impl MatchResult {
         self.standings.iter().map(|player| player.standing.presses).fold(0, u64::saturating_add)
     }
 
+    /// The presses beyond the total that the host has announced with the stage `record`.
+    pub(crate) fn late_presses(&self, record: &StageRecord) -> u64 {
+        self.presses().saturating_sub(record.presses)
+    }
+
     /// The hash by which a verdict names this result. It covers each round and the winners, because different counts or
     /// teams can have equal sums. `last_round` tells a round without presses from the one before it. Saved sessions hold
     /// the hash, so it must not change.

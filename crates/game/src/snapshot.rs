@@ -55,8 +55,9 @@ pub struct Snapshot {
     /// The players whose presses in this round are excluded, because their pages have contradicted themselves. On the
     /// podium, such players of the whole match.
     pub contradicted: Vec<PlayerId>,
-    /// At a result and on the podium, the number of late presses. A press is late if it arrived after the host called
-    /// the result, or after the reveal without matching a hash that was sent before.
+    /// The number of late presses: at a result those that no earlier result had, and on the podium those of the whole
+    /// match. A press is late if it arrived after the host called the result, or after the reveal without matching a
+    /// hash that was sent before.
     pub late: u64,
     /// On the podium, this player's presses in all rounds of the match; else zero.
     pub pressed: Tally,

@@ -98,9 +98,13 @@ impl View<'_> {
         players
     }
 
-    /// The number of late presses: those that the scores have beyond the total which the host announced with the stage.
+    /// The number of late presses. A round's result leaves out those of which an earlier result has told.
     fn late_presses(&self, record: &StageRecord, result: &MatchResult) -> u64 {
-        let late_by_host = result.presses().saturating_sub(record.presses);
+        let mut late_by_host = result.late_presses(record);
+        if record.stage == Stage::Result {
+            let told = self.rounds.finality().late_presses_told_before(record.round);
+            late_by_host = late_by_host.saturating_sub(told);
+        }
         if !record.has_result(record.round) {
             return late_by_host;
         }

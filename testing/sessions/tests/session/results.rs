@@ -248,6 +248,40 @@ fn a_page_that_reloads_in_the_next_round_is_told_when_late_presses_change_the_fi
 }
 
 #[test]
+fn late_presses_are_told_at_one_result_and_on_the_podium() {
+    for arrives_in_next_round in [false, true] {
+        let mut clients = without_the_last(4);
+        if arrives_in_next_round {
+            clients.control(0, Control::Next);
+        }
+        clients.wake_up(3);
+        clients.pass(3 * SECOND);
+        await_result(&mut clients, 0, 30);
+        clients.pass(SECOND);
+        assert_eq!([0, 1, 2].map(|client| clients.snapshot(client).late), [8; 3]);
+
+        clients.input(2, Input::Unloading);
+        let reloaded = clients.reload(2, Opening::Join, Duration::ZERO);
+        clients.pass(3 * SECOND);
+        let late = |clients: &Clients| [0, 1, reloaded].map(|it| clients.snapshot(it).late);
+        assert_eq!(late(&clients), [8; 3], "after a reload");
+
+        play_next_round(&mut clients);
+        await_result(&mut clients, 0, 30);
+        assert_eq!(late(&clients), [0; 3], "at the next result");
+
+        clients.input(1, Input::Unloading);
+        let reloaded = clients.reload(1, Opening::Join, Duration::ZERO);
+        clients.pass(3 * SECOND);
+        assert_eq!(clients.snapshot(reloaded).late, 0, "after a reload at the next result");
+
+        clients.control(0, Control::EndMatch);
+        clients.pass(SECOND);
+        assert_eq!([0, reloaded].map(|client| clients.snapshot(client).late), [8; 2]);
+    }
+}
+
+#[test]
 fn only_the_host_says_that_a_count_is_complete() {
     let mut clients = without_the_last(4);
     let hosts = clients.sent(0).iter().rev().find_map(|sent| match &sent.message {

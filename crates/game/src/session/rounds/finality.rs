@@ -10,6 +10,7 @@
 //! and the verdict, so a reload changes no label.
 
 mod summary;
+mod told;
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -29,6 +30,7 @@ use crate::snapshot::Caveats;
 use crate::stage::{RoundId, Stage, StageRecord};
 use crate::state::GameState;
 use summary::Summary;
+use told::Told;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Finality {
@@ -50,6 +52,9 @@ pub(crate) struct Labels {
     shown: Vec<(RoundId, Option<SealHash>)>,
     /// The corrected rounds that the player has yet to read.
     corrected: Vec<RoundId>,
+    /// `None` until a result has had late presses.
+    #[serde(deserialize_with = "told::read_if_saved")]
+    late: Option<Told>,
 }
 
 impl From<Option<Verdict>> for Labels {
@@ -102,6 +107,11 @@ impl Finality {
             caveats.corrected = self.labels.corrected.iter().map(|&it| (it, outcome(it))).collect();
         }
         caveats
+    }
+
+    /// How many of the match's late presses this page has shown at the results before the result of `round`.
+    pub(crate) fn late_presses_told_before(&self, round: RoundId) -> u64 {
+        self.labels.late.map_or(0, |told| told.before(round))
     }
 
     /// The hash with which a host would declare the shown scores final.
@@ -167,6 +177,7 @@ impl Finality {
         let event = if context.role.is_host() { self.judge(context, out, log) } else { None };
         if self.verdict().is_some() {
             self.record_shown(record.round.match_no, context, out, log);
+            self.record_late_presses(record, out);
         }
         event
     }
@@ -227,6 +238,21 @@ impl Finality {
         }
         shown.clone_from(&summary.rounds);
         out.mark_unsaved();
+    }
+
+    /// Records the late presses that the final result of a round shows.
+    fn record_late_presses(&mut self, record: &StageRecord, out: &mut Outbox) {
+        let Some(summary) = &self.summary else { return };
+        if record.stage != Stage::Result {
+            return;
+        }
+        let earlier = self.late_presses_told_before(record.round);
+        let told = Told { round: record.round, earlier, total: summary.late_presses };
+        let late = (told.total > 0).then_some(told);
+        if self.labels.late != late {
+            self.labels.late = late;
+            out.mark_unsaved();
+        }
     }
 
     /// Called while the match goes on. Forgets the corrections, unless the player has had no time to read them.

@@ -45,6 +45,23 @@ fn presses_are_not_late_because_a_guest_has_revealed_its_count_of_an_earlier_rou
 }
 
 #[test]
+fn a_result_tells_only_of_the_late_presses_that_no_earlier_result_of_its_match_had() {
+    let mut script = Script::host(1);
+    let mut late_at = |round, stage, round_of_presses, times| {
+        // These stages announce no presses, so all are late.
+        script.skip_to(round, stage);
+        script.merge(&presses(round_of_presses, 0, times));
+        script.snapshot().late
+    };
+
+    assert_eq!(late_at(ROUND, Stage::Result, ROUND, 5), 5);
+    assert_eq!(late_at(NEXT_ROUND, Stage::Result, NEXT_ROUND, 2), 2);
+    assert_eq!(late_at(NEXT_ROUND, Stage::Result, ROUND, 6), 3);
+    assert_eq!(late_at(NEXT_ROUND, Stage::Podium { last: 2 }, ROUND, 6), 8);
+    assert_eq!(late_at(NEXT_MATCH, Stage::Result, NEXT_MATCH, 4), 4);
+}
+
+#[test]
 fn a_corrected_round_is_named_once_and_not_in_the_next_match() {
     let mut script = Script::host(1);
     let corrected =

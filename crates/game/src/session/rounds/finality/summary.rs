@@ -25,6 +25,8 @@ pub(super) struct Summary {
     pub(super) hash: SealHash,
     /// The rounds that have a result, each with the hash of its scores if anybody pressed.
     pub(super) rounds: Vec<(RoundId, Option<SealHash>)>,
+    /// The [late presses](MatchResult::late_presses) of the match.
+    pub(super) late_presses: u64,
     /// When this page first saw the last of these results, and began to wait for missing counts.
     pub(super) waiting_since: Instant,
     /// The other players of the last round whose counts have no seal.
@@ -85,6 +87,7 @@ impl Summary {
             version: Some(context.replication.version()),
             hash: result.scores_hash(last_round),
             rounds,
+            late_presses: result.late_presses(record),
             waiting_since: same_result.map_or(context.now, |previous| previous.waiting_since),
             player_count: last_players.as_ref().map(Vec::len),
             awaited: last_players.into_iter().flatten().filter(is_awaited).collect(),
