@@ -87,5 +87,5 @@ fn key_to_press(words: &Words, side: Direction) -> Html {
 fn foul_to_show(penalty: Penalty) -> Option<Foul> {
     penalty
         .last_foul
-        .filter(|foul| penalty.is_held || matches!(foul, Foul::TooFast | Foul::TooSlow))
+        .filter(|foul| penalty.is_held || foul.is_off_beat())
 }

@@ -45,7 +45,8 @@ impl Words {
             Foul::OnRed => self.held_back(),
             Foul::WrongSide => self.wrong_side(),
             Foul::TooFast => self.too_fast(),
-            Foul::TooSlow => self.too_slow(),
+            Foul::TooEarly => self.too_early(),
+            Foul::TooLate => self.too_late(),
         }
     }
 

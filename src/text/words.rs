@@ -760,7 +760,8 @@ catalogue_with_groups! {
         verdicts {
             wrong_side: "Wrong side: wait!",
             too_fast: "Too fast",
-            too_slow: "Too slow",
+            too_early: "Too early",
+            too_late: "Too late",
             on_the_beat: "On the beat!",
         },
         /// The host's button that starts the next match with another twist; 0 is its name.

@@ -27,6 +27,7 @@ use core::time::Duration;
 
 use crate::rules::{self, Tally};
 use crate::settings::Settings;
+use crate::twist::{self, Rule};
 
 /// How much later the leader starts: about the lead that a fast player gains in a round. In a short round it is a
 /// fifth of the round.
@@ -69,23 +70,32 @@ impl RoundKind {
     }
 }
 
-/// How much later than the others the leader of the match starts a round. Zero if all start at once.
+/// How much later than the others the leader of the match starts a round with this `rule`. Zero if all start at once.
 #[must_use]
-pub fn late_start(settings: Settings, round_no: u8) -> Duration {
-    match RoundKind::of(settings, round_no) {
-        RoundKind::Plain => Duration::ZERO,
-        RoundKind::LeaderLate | RoundKind::Final => LATE_START.min(settings.round_length() / 5),
+pub fn late_start(settings: Settings, round_no: u8, rule: Option<Rule>) -> Duration {
+    if RoundKind::of(settings, round_no) == RoundKind::Plain {
+        return Duration::ZERO;
     }
+    let delay = LATE_START.min(settings.round_length() / 5);
+    // Under the arrow, nearly all of the delay comes out of one side's time, and a score takes both sides.
+    if matches!(rule, Some(Rule::Arrow(_))) { delay / 2 } else { delay }
+}
+
+/// Whether a round is played for the largest pot of the match so far, its own included. A twist keeps a round's own pot
+/// low, which would make the round count less than a plain one. Between teams the pot decides nothing.
+#[must_use]
+pub fn takes_largest_pot(settings: Settings, round_no: u8) -> bool {
+    let is_final = RoundKind::of(settings, round_no) == RoundKind::Final;
+    is_final || (twist::is_twisted(settings, round_no) && !settings.teams())
 }
 
 /// The points that a round is played for. `balanced` is its global balanced count, and `largest` the largest pot of
-/// the rounds before it. The final doubles the greater of the two, because its twist keeps its own count low.
+/// the rounds before it. A [twisted round](takes_largest_pot) is played for the greater of the two, with or without the
+/// Party rules, and the final doubles that.
 #[must_use]
-pub fn pot(kind: RoundKind, balanced: u64, largest: u64) -> u64 {
-    match kind {
-        RoundKind::Plain | RoundKind::LeaderLate => balanced,
-        RoundKind::Final => balanced.max(largest).saturating_mul(kind.weight()),
-    }
+pub fn pot(settings: Settings, round_no: u8, balanced: u64, largest: u64) -> u64 {
+    let pot = if takes_largest_pot(settings, round_no) { balanced.max(largest) } else { balanced };
+    pot.saturating_mul(RoundKind::of(settings, round_no).weight())
 }
 
 /// The share of the pot for each tally, in their order.
@@ -113,8 +123,8 @@ pub fn shares(tallies: &[Tally], pot: u64) -> Vec<u64> {
 /// A rule by which tallies share a pot.
 type SharingRule = fn(&[Tally], u64) -> Vec<u64>;
 
-/// The sharing rule of a match: [`shares`] if its settings are [graded](Settings::graded). Otherwise plain halving,
-/// which every peer that knows the Party rules supports.
+/// The sharing rule of a match: [`shares`] if its settings are [graded](Settings::graded), and otherwise plain halving.
+/// The first round decides, so a match keeps one rule when it grows into a crowd.
 pub(crate) fn sharing(settings: Settings) -> SharingRule {
     if settings.graded() { shares } else { halving_shares }
 }
@@ -150,10 +160,22 @@ fn halving_shares(tallies: &[Tally], pot: u64) -> Vec<u64> {
 
 #[cfg(test)]
 mod tests {
+    use seesaw_protocol::id::RoomId;
+
     use super::*;
+    use crate::settings::Twist;
+    use crate::stage::RoundId;
 
     fn party(rounds: u8) -> Settings {
         Settings::default().with_party(true).with_rounds(rounds)
+    }
+
+    fn late_starts_ms(settings: Settings) -> [u128; 3] {
+        [1, 2, 3].map(|round_no| {
+            let rule =
+                Rule::of(RoomId::from_random(1), settings, RoundId { match_no: 1, round_no });
+            late_start(settings, round_no, rule).as_millis()
+        })
     }
 
     fn shares_of(counts: &[u64], pot: u64) -> Vec<u64> {
@@ -176,17 +198,23 @@ mod tests {
 
     #[test]
     fn the_leader_starts_two_seconds_late_and_less_in_a_short_round() {
-        let millis = |settings| [1, 2, 3].map(|round| late_start(settings, round).as_millis());
-        assert_eq!(millis(party(3)), [0, 2_000, 2_000]);
-        assert_eq!(millis(party(3).with_round_secs(5)), [0, 1_000, 1_000]);
-        assert_eq!(millis(Settings::default()), [0; 3]);
+        assert_eq!(late_starts_ms(party(3)), [0, 2_000, 2_000]);
+        assert_eq!(late_starts_ms(party(3).with_round_secs(5)), [0, 1_000, 1_000]);
+        assert_eq!(late_starts_ms(Settings::default()), [0; 3]);
+    }
+
+    #[test]
+    fn only_the_arrow_halves_the_late_start() {
+        let with = |twist| late_starts_ms(party(3).with_twist(Some(twist)));
+        assert_eq!(with(Twist::Arrow), [0, 1_000, 1_000]);
+        assert_eq!(with(Twist::Beat), [0, 2_000, 2_000]);
     }
 
     #[test]
     fn the_final_doubles_the_largest_pot() {
-        assert_eq!(pot(RoundKind::Final, 90, 150), 300);
-        assert_eq!(pot(RoundKind::Final, 90, 0), 180);
-        assert_eq!(pot(RoundKind::LeaderLate, 90, 150), 90);
+        assert_eq!(pot(party(3), 3, 90, 150), 300);
+        assert_eq!(pot(party(3), 3, 90, 0), 180);
+        assert_eq!(pot(party(3), 2, 90, 150), 90);
     }
 
     #[test]

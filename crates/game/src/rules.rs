@@ -58,8 +58,8 @@ pub struct Outcome {
     /// The winner. There are several if tied, in the order in which they were given, and none if
     /// nobody scored.
     pub winners: Vec<PlayerId>,
-    /// The points that each winner gets, `min(ΣP, ΣN)`. By the Party rules, those that all players
-    /// [share](crate::party::pot).
+    /// The points that each winner gets, `min(ΣP, ΣN)`, or in a twisted round the [largest pot](crate::party::pot) so far.
+    /// By the Party rules, all players share these points.
     pub pot: u64,
 }
 

@@ -50,7 +50,8 @@ pub struct Snapshot {
     pub players: Vec<PlayerSnapshot>,
     /// Those among the players who have lost their connection, and may come back.
     pub away: Away,
-    /// The round's global balanced count so far, `min(ΣP, ΣN)`. In a final, the [double pot](crate::party::pot).
+    /// The round's global balanced count so far, `min(ΣP, ΣN)`. In a twisted round it is at least the
+    /// [largest earlier pot](crate::party::pot), and in a final it is doubled.
     pub pot: u64,
     /// The players whose presses in this round are excluded, because their pages have contradicted themselves. On the
     /// podium, such players of the whole match.

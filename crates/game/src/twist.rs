@@ -2,7 +2,8 @@
 //!
 //! A round's [`Rule`] follows from the game's id, the settings and the round, so every page shows the same [`Signal`]
 //! without a message. A page's [`Referee`] applies the rule to that page's own presses, and those that it refuses stay
-//! out of the count. So counts, proofs, messages and points are those of a plain round.
+//! out of the count. So counts, proofs and messages are those of a plain round. Fewer presses count, so the round is
+//! played for the [largest pot](crate::party::pot) of the match so far.
 //!
 //! ```
 //! use game::settings::{Settings, Twist};
@@ -38,7 +39,7 @@ use crate::party::RoundKind;
 use crate::settings::{Settings, Twist};
 use crate::stage::RoundId;
 pub use arrows::{Arrows, Turn};
-pub use beats::Beats;
+pub use beats::{Beat, Beats};
 use dice::Dice;
 pub use lights::{Light, Lights, Stop};
 pub use referee::{Foul, Press, Referee};
@@ -70,7 +71,7 @@ pub enum Rule {
     Light(Lights),
     /// Only the side that an arrow shows counts.
     Arrow(Arrows),
-    /// A press counts if it comes one beat after the previous press.
+    /// Each beat counts once, for a press that falls on it.
     Beat(Beats),
 }
 

@@ -19,11 +19,11 @@ const LAPSE_MS: (u64, u64) = (500, 1_300);
 /// How many signals the most careless players notice late, in percent.
 const MAX_CARELESSNESS: u64 = 50;
 
-/// How far the gap between two presses strays from the beat at most, in milliseconds, for the steadiest and the least
+/// How far a press strays from its beat at most, in milliseconds, for the steadiest and the least
 /// steady players. These are standard deviations of 20 and 60 ms.
 const UNSTEADINESS_MS: (u64, u64) = (50, 150);
 
-/// By how much the most hasty players shorten each beat, in milliseconds. People tend to rush.
+/// How far the most hasty players are ahead of each beat, in milliseconds. People tend to rush.
 const MAX_HASTE_MS: u64 = 30;
 
 /// The attention and the sense of rhythm of one player.
@@ -100,12 +100,13 @@ impl Attention {
         if since_start < follows_at { turn.side.opposite() } else { turn.side }
     }
 
-    /// Draws the player's attempt at one beat.
+    /// Draws the time from a press until the player's attempt at the next beat.
     fn gap(&mut self, beats: Beats, since_start: Duration) -> Duration {
+        let beat = beats.nearest(since_start + self.haste);
         // In the difference of two draws, small errors are more common than large ones.
-        let longer = self.rng.millis(0, self.unsteadiness_ms);
-        let shorter = self.rng.millis(0, self.unsteadiness_ms);
-        (beats.gap_after(since_start) + longer).saturating_sub(shorter + self.haste)
+        let later = self.rng.millis(0, self.unsteadiness_ms);
+        let earlier = self.rng.millis(0, self.unsteadiness_ms);
+        (beat.at + beat.gap + later).saturating_sub(since_start + earlier + self.haste)
     }
 }
 

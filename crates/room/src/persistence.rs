@@ -16,7 +16,7 @@ use crate::limits;
 /// The version of the format in which a session is saved, independent of the protocol version. Raise it when the
 /// encoding of [`Saved`] changes, even through a protocol type, and keep [`Saved::decode`] able to read the earlier
 /// formats.
-pub(crate) const FORMAT: u32 = 17;
+pub(crate) const FORMAT: u32 = 18;
 
 /// The oldest format.
 const FIRST_FORMAT: u32 = 14;
@@ -112,7 +112,8 @@ impl Saved {
     #[must_use]
     pub fn decode(bytes: &[u8], room: RoomId, player: PlayerId) -> Option<Self> {
         match Self::format_version(bytes, room, player)? {
-            FORMAT => {
+            // These formats differ only in the meaning of an application's bytes.
+            17 | FORMAT => {
                 let (saved, data) = postcard::take_from_bytes(bytes).ok()?;
                 Some(Self { data: data.to_vec(), ..saved })
             }

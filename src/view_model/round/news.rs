@@ -33,7 +33,7 @@ pub(crate) enum News {
     Light(Light),
     /// Presses of this side count from now on.
     Arrow(Direction),
-    /// This player has become too fast or too slow for the beat.
+    /// This player has begun to miss the beat in this way.
     OffBeat(Foul),
     /// Presses no longer count.
     TimeUp,
@@ -71,7 +71,7 @@ pub(crate) fn news_of_view(before: Option<&GameView>, after: &GameView) -> Optio
     if is_released && may_go {
         return Some(go(&after.snapshot));
     }
-    if let Some(foul @ (Foul::TooFast | Foul::TooSlow)) = after.penalty.last_foul
+    if let Some(foul) = after.penalty.last_foul.filter(|foul| foul.is_off_beat())
         && before.is_some_and(|before| before.penalty.last_foul != Some(foul))
         && after.snapshot.signal().is_some()
     {

@@ -72,7 +72,7 @@ const METRONOME: [&[Note]; 2] = [
 /// A press does not count: a short clash.
 const REFUSED: &[Note] = &[note(233.1, 0.0, 0.08), note(246.9, 0.0, 0.08)];
 
-/// A press came too fast for the beat: a high clash. One that came too slowly has the low clash.
+/// A press came too fast or too early for the beat: a high clash. One that came too late has the low clash.
 const TOO_FAST: &[Note] = &[note(1864.7, 0.0, 0.08), note(1975.5, 0.0, 0.08)];
 
 /// The others have started, and this player must wait: two low notes of one pitch.
@@ -133,7 +133,7 @@ pub(crate) fn notes(news: News) -> &'static [Note] {
 
 /// The sound of a press that does not count, after this foul.
 pub(super) fn refusal(foul: Option<Foul>) -> &'static [Note] {
-    if foul == Some(Foul::TooFast) { TOO_FAST } else { REFUSED }
+    if matches!(foul, Some(Foul::TooFast | Foul::TooEarly)) { TOO_FAST } else { REFUSED }
 }
 
 /// The sound of the end, if a round has ended between two snapshots without the tally that brings [`News::TimeUp`].

@@ -179,6 +179,9 @@ fn measured(work: impl FnOnce()) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use game::Phase;
+    use game::settings::{Settings, Twist};
+
     use super::*;
 
     /// The presses of a second and a half, in which the session also compares its state and saves it.
@@ -198,6 +201,31 @@ mod tests {
             assert_eq!([(); MANY].map(|()| allocations(&mut alone, Alone::press)), [0; MANY]);
             let recipients = if client == 0 { players - 1 } else { 1 };
             assert_eq!(alone.counts().count(), recipients * (1 + MANY));
+        }
+    }
+
+    #[test]
+    fn a_press_allocates_nothing_during_a_late_start_with_or_without_a_twist() {
+        for twist in [None, Some(Twist::Mix)] {
+            let mut clients = Clients::connected(2);
+            let settings = Settings::default().with_party(true).with_twist(twist);
+            clients.control(0, Control::Settings(settings));
+            clients.control(0, Control::Start);
+            clients.pass(Duration::from_secs(4));
+            clients.press(0, Direction::Left, 1);
+            clients.press(0, Direction::Right, 1);
+            let is_chase = |it: &Clients| {
+                let snapshot = it.snapshot(0);
+                snapshot.starts_late && matches!(snapshot.phase, Phase::Playing { .. })
+            };
+            clients.pass_until("the second round", Duration::from_secs(60), is_chase);
+
+            for client in [0, 1] {
+                let mut alone = Alone::new(&clients, client);
+                alone.later().press();
+                let counted = [(); PRESSES].map(|()| allocations(&mut alone, Alone::press));
+                assert_eq!(counted, [0; PRESSES], "{twist:?}, client {client}");
+            }
         }
     }
 

@@ -45,7 +45,7 @@ pub struct PlayerResult {
 }
 
 impl RoundResult {
-    /// Scores a round. `earlier` are the rounds before it, on whose pots that of a final depends.
+    /// Scores a round. `earlier` are the rounds before it, on whose pots that of a twisted round depends.
     pub(crate) fn new(
         settings: Settings,
         members: &[(PlayerId, Team)],
@@ -57,7 +57,7 @@ impl RoundResult {
         let mut outcome =
             rules::outcome_of(tallies.iter().map(|(&player, &tally)| (player, tally)));
         let largest_pot = earlier.iter().map(|round| round.outcome.pot).max().unwrap_or(0);
-        outcome.pot = party::pot(kind, outcome.pot, largest_pot);
+        outcome.pot = party::pot(settings, id.round_no, outcome.pot, largest_pot);
 
         let plain_tallies: Vec<Tally> = tallies.values().copied().collect();
         let places = rules::ranks(&plain_tallies);

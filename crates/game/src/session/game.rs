@@ -17,7 +17,6 @@ use super::attendance::Attendance;
 use super::rate_limits::RateLimits;
 use super::replication::Replication;
 use super::rounds::{self, Labels, Rounds};
-use super::saved::upgrade_verdict;
 use crate::action::{Action, Control};
 use crate::delta::Delta;
 use crate::event::GameEvent;
@@ -47,14 +46,9 @@ impl Game {
     /// A game that begins with a saved state.
     pub(super) fn new(me: PlayerId, saved: Option<(Delta, Labels)>, now: Instant) -> Self {
         let (state, labels) = saved.unzip();
-        let replication = Replication::new(me, state.as_ref(), now);
-        let mut labels = labels.unwrap_or_default();
-        if let Some(verdict) = labels.verdict_mut() {
-            upgrade_verdict(verdict, replication.state());
-        }
         Self {
-            replication,
-            rounds: Rounds::new(now, labels),
+            replication: Replication::new(me, state.as_ref(), now),
+            rounds: Rounds::new(now, labels.unwrap_or_default()),
             attendance: Attendance::default(),
             rate_limits: RateLimits::default(),
             unverified: LiteMap::new(),

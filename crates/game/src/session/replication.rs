@@ -25,6 +25,7 @@ use seesaw_protocol::time::Instant;
 use crate::changes::{Changes, MergeOutcome};
 use crate::delta::{Delta, Section};
 use crate::match_numbers::MatchRateLimit;
+use crate::result::MatchResult;
 use crate::stage::RoundId;
 use crate::state::{GameState, Span, following_round};
 use crate::writer::Writer;
@@ -103,6 +104,11 @@ impl Replication {
     /// times, unless two partitioned groups have met that [began the round at different times](first_call).
     pub(super) fn own_span(&self) -> Option<Span> {
         self.first_call?.own_span(self.state().round_span()?)
+    }
+
+    /// The result before the running round, if the leader starts that round late. Otherwise it is empty.
+    pub(super) const fn scores_for_late_start(&self) -> &MatchResult {
+        self.replicated.scores_for_late_start()
     }
 
     /// A number that changes whenever a merge changes the state.

@@ -28,7 +28,6 @@ use crate::action::Direction;
 use crate::gesture::Reaction;
 use crate::limits;
 use crate::party;
-use crate::result::MatchResult;
 use crate::stage::{RoundId, StageRecord};
 use crate::state::{GameState, Span};
 use crate::twist::{Press, Referee, Rule};
@@ -183,16 +182,17 @@ impl Rounds {
         let pressed_at = at.min(context.now);
         let room_time = context.clock.shared(pressed_at);
         let since_start = room_time.saturating_since(span.starts_at);
-        let late_start = party::late_start(record.settings, span.round.round_no);
-        let awaits_late_start =
-            since_start < late_start && stages::leads_alone(state, &MatchResult::of(state), me);
+        let rule = Rule::of(context.identity.room, record.settings, span.round);
+        let late_start = party::late_start(record.settings, span.round.round_no, rule);
+        let awaits_late_start = since_start < late_start
+            && stages::leads_alone(state, context.replication.scores_for_late_start(), me);
         let is_in_time = (span.starts_at..span.ends_at).contains(&room_time);
         if state.is_sealed(span.round, me) || !is_in_time || awaits_late_start {
             return None;
         }
 
         let OwnRound { writer, rhythm, referee, .. } = self.writers.get_mut(span.round)?;
-        if let Some(rule) = Rule::of(context.identity.room, record.settings, span.round) {
+        if let Some(rule) = rule {
             let is_allowed = referee.judge(rule, Press { direction, since_start, at: pressed_at });
             if !is_allowed {
                 return None;
@@ -323,7 +323,7 @@ impl Rounds {
         let since_start = context.room_time().saturating_since(span.starts_at);
         let rule = Rule::of(context.identity.room, settings, span.round);
         let late_start_left =
-            party::late_start(settings, span.round.round_no).checked_sub(since_start);
+            party::late_start(settings, span.round.round_no, rule).checked_sub(since_start);
         let signal_left = rule.map(|rule| rule.next_change(since_start));
         let wait_left = self.referee(span.round).and_then(|referee| referee.held_for(since_start));
 

@@ -3,12 +3,11 @@
 
 mod format_15;
 mod format_16;
-mod hash_of_sums;
+mod format_17;
 
 use alloc::vec::Vec;
 
 pub(super) use format_15::upgrade;
-pub(super) use hash_of_sums::upgrade_verdict;
 use seesaw_protocol::peer::plain_bytes;
 use seesaw_room::Saved;
 
@@ -25,6 +24,10 @@ pub(super) fn decode(saved: &Saved) -> (Delta, Labels) {
         16 => format_16::decode(&saved.data),
         _ => postcard::from_bytes(&saved.data).ok(),
     };
-    let (stage, rounds, labels) = decoded.unwrap_or_default();
-    (Delta { room: saved.state.clone(), stage, rounds }, labels)
+    let (stage, rounds, mut labels) = decoded.unwrap_or_default();
+    let state = Delta { room: saved.state.clone(), stage, rounds };
+    if saved.format <= 17 {
+        format_17::upgrade_labels(&mut labels, &state);
+    }
+    (state, labels)
 }

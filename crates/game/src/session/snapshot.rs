@@ -18,6 +18,7 @@ use crate::snapshot::{Away, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 use crate::stage::{RoundId, Stage, StageRecord};
 use crate::state::GameState;
 use crate::team::Team;
+use crate::twist::Rule;
 use crate::{order, party};
 
 /// The room and the game's owners at one instant.
@@ -191,7 +192,8 @@ impl View<'_> {
             Phase::Playing { left } => record.settings.round_length().saturating_sub(left),
             _ => return false,
         };
-        since_start < party::late_start(record.settings, record.round.round_no)
+        let rule = Rule::of(self.room.identity.room, record.settings, record.round);
+        since_start < party::late_start(record.settings, record.round.round_no, rule)
             && stages::leads_alone(self.state(), result, self.me())
     }
 

@@ -48,12 +48,12 @@ impl Snapshot {
     /// round. `None` if there are none, as when the lead is tied.
     #[must_use]
     pub fn late_start(&self) -> Option<LateStart> {
-        let round = match self.phase {
-            Phase::Countdown { .. } | Phase::Playing { .. } => self.round,
-            Phase::Result { last: false, .. } => self.round.saturating_add(1),
+        let (round, rule) = match self.phase {
+            Phase::Countdown { .. } | Phase::Playing { .. } => (self.round, self.rule()),
+            Phase::Result { last: false, .. } => (self.round.saturating_add(1), self.next_rule()),
             _ => return None,
         };
-        let by = party::late_start(self.settings, round);
+        let by = party::late_start(self.settings, round, rule);
         let left = by.saturating_sub(self.since_start().unwrap_or_default());
         let mut players = self.sole_leaders();
         // Nobody sees a leader wait who has left since the round was called.

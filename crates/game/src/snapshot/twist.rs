@@ -1,6 +1,8 @@
 //! What follows from a snapshot by the [twists](crate::twist).
 
 use super::{Phase, Snapshot};
+use crate::party;
+use crate::result::RoundResult;
 use crate::stage::RoundId;
 use crate::twist::{Rule, Signal};
 
@@ -17,6 +19,21 @@ impl Snapshot {
         let Phase::Result { last: false, .. } = self.phase else { return None };
         let next = RoundId { round_no: self.round.saturating_add(1), ..self.round_id() };
         Rule::of(self.invitation.room, self.settings, next)
+    }
+
+    /// The earlier round whose pot the shown round is played for, or doubles in a final. `None` if the round is played
+    /// for its own pot, because it has no twist or because its own pot is as large.
+    #[must_use]
+    pub fn earlier_pot(&self) -> Option<&RoundResult> {
+        if !party::takes_largest_pot(self.settings, self.round) {
+            return None;
+        }
+        let weight = self.round_kind().weight();
+        let mut earlier = self.result.rounds.iter().filter(|it| it.id.round_no < self.round);
+        let round = earlier.find(|it| it.outcome.pot == self.pot / weight)?;
+        let positive: u64 = self.players.iter().map(|player| player.positive).sum();
+        let negative: u64 = self.players.iter().map(|player| player.negative).sum();
+        (round.outcome.pot > positive.min(negative)).then_some(round)
     }
 
     /// The signal, while a twisted round is played.

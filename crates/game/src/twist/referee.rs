@@ -6,6 +6,7 @@ use core::time::Duration;
 use seesaw_protocol::time::Instant;
 
 use super::Rule;
+use super::beats::Timing;
 use crate::action::Direction;
 
 /// A press in a running round.
@@ -26,10 +27,20 @@ pub enum Foul {
     OnRed,
     /// The arrow showed the other side, and the grace was over.
     WrongSide,
-    /// The press came less than a beat after the previous press.
+    /// The press came less than half a beat after the previous press, or its beat has counted already.
     TooFast,
-    /// The press came more than a beat after the previous press.
-    TooSlow,
+    /// The press came before its beat.
+    TooEarly,
+    /// The press came after its beat.
+    TooLate,
+}
+
+impl Foul {
+    /// Whether the press has missed the beat. Such a foul costs no wait.
+    #[must_use]
+    pub const fn is_off_beat(self) -> bool {
+        matches!(self, Self::TooFast | Self::TooEarly | Self::TooLate)
+    }
 }
 
 /// What a twist makes of a press, before a running wait is considered.
@@ -37,6 +48,8 @@ pub(super) enum Ruling {
     Counts,
     /// The press does not count, and costs nothing.
     Ignored,
+    /// The press keeps the rule, but the round has nothing left to count.
+    Spare,
     /// The press does not count. Nor does any press within the `wait`, which replaces an earlier wait.
     Foul {
         foul: Foul,
@@ -47,7 +60,7 @@ pub(super) enum Ruling {
 /// The record of one player's presses in a twisted round. Times are those since the start of the round.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Referee {
-    previous: Option<Press>,
+    timing: Timing,
     wait: Range<Duration>,
     last_foul: Option<Foul>,
     fouls: u32,
@@ -60,9 +73,8 @@ impl Referee {
         let ruling = match rule {
             Rule::Light(lights) => lights.judge(press, &self.wait),
             Rule::Arrow(arrows) => arrows.judge(press),
-            Rule::Beat(beats) => beats.judge(press, self.previous),
+            Rule::Beat(beats) => self.timing.judge(beats, press),
         };
-        self.previous = Some(press);
 
         match ruling {
             Ruling::Counts if self.held_for(press.since_start).is_none() => {
@@ -70,6 +82,7 @@ impl Referee {
                 return true;
             }
             Ruling::Counts | Ruling::Ignored => {}
+            Ruling::Spare => return false,
             Ruling::Foul { foul, wait } => {
                 self.last_foul = Some(foul);
                 self.fouls = self.fouls.saturating_add(1);

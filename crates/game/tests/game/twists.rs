@@ -36,7 +36,10 @@ fn keys(style: Style, rule: Rule, now: Duration, next: Direction) -> (Vec<Direct
         (Style::Alternates, ..) => (vec![next], FAST_PAUSE),
         (Style::MashesOneKey, ..) => (vec![Left], FAST_PAUSE),
         (Style::MashesBothKeys, ..) => (vec![next, next.opposite()], 2 * FAST_PAUSE),
-        (Style::Follows, Rule::Beat(beats), _) => (vec![next], beats.gap_after(seen_at)),
+        (Style::Follows, Rule::Beat(beats), _) => {
+            let beat = beats.nearest(seen_at);
+            (vec![next], (beat.at + beat.gap).saturating_sub(seen_at))
+        }
         (Style::Follows, _, Signal::Arrow(side)) => (vec![side], FOLLOWERS_PAUSE),
         (Style::Follows, _, Signal::Light(Light::Green)) => (vec![next], FOLLOWERS_PAUSE),
         (Style::Follows, ..) => (Vec::new(), FOLLOWERS_PAUSE),

@@ -100,6 +100,34 @@ fn a_match_escalates_and_every_place_earns_a_share() {
 }
 
 #[test]
+fn under_the_arrow_the_leader_starts_one_second_late_and_plays_for_the_largest_pot() {
+    let mut clients = playing(2, party(3).with_twist(Some(Twist::Arrow)));
+    let press_the_arrow = |clients: &mut Clients, times| {
+        let Some(Signal::Arrow(side)) = clients.snapshot(0).signal() else { panic!("no arrow") };
+        clients.press(0, side, times);
+        clients.snapshot(0).player(player(0)).map(|it| it.positive + it.negative)
+    };
+    for _ in 0..2 {
+        press_the_arrow(&mut clients, 9);
+        let snapshot = clients.snapshot(0);
+        let (rule, since_start) = snapshot.rule().zip(snapshot.since_start()).expect("it runs");
+        clients.pass(rule.next_change(since_start));
+    }
+    finish(&mut clients);
+    assert_eq!(clients.snapshot(1).late_start().map(|late| late.by), Some(SECOND));
+
+    start(&mut clients, Control::Next);
+    clients.pass(SECOND - SECOND / 100);
+    assert_eq!(press_the_arrow(&mut clients, 1), Some(0));
+    clients.pass(SECOND / 100);
+    assert_eq!(press_the_arrow(&mut clients, 1), Some(1));
+
+    let snapshot = clients.snapshot(1);
+    assert_eq!(snapshot.pot, 9);
+    assert_eq!(snapshot.earlier_pot().map(|round| round.id.round_no), Some(1));
+}
+
+#[test]
 fn thirty_players_get_different_points() {
     let mut clients = playing(30, party(2));
     score(&mut clients, &Vec::from_iter((1..=24).rev()));

@@ -1,7 +1,8 @@
-//! Games that were saved in formats 16 and 17 go on as they were. The name of each begins with its format.
+//! Games that were saved in formats 16 to 18 go on with their counts. The name of each begins with its format.
 
 use std::time::Duration;
 
+use game::result::RoundResult;
 use game::{Control, Direction, Phase};
 use practice::Clients;
 use practice::clients::{config, player};
@@ -38,6 +39,14 @@ fn reopen(game: &str) -> Clients {
 fn points(clients: &Clients, client: usize) -> [u64; 2] {
     let snapshot = clients.snapshot(client);
     [ANA, BEN].map(|of| snapshot.player(player(of)).expect("it is listed").points)
+}
+
+/// The scores of Ana and Ben in each round.
+fn scores(clients: &Clients, client: usize) -> Vec<[u64; 2]> {
+    let of_round = |round: &RoundResult| {
+        [ANA, BEN].map(|of| round.player(player(of)).expect("it has played").tally.balanced())
+    };
+    clients.snapshot(client).result.rounds.iter().map(of_round).collect()
 }
 
 /// Plays the round that is counted down. Ana scores 3 and Ben 1, in the round's first moment.
@@ -113,5 +122,44 @@ fn a_result_in_format_17_stays_final_and_uncorrected() {
         assert_eq!(points(&clients, client), [4, 7]);
         assert!(!clients.session(client).is_result_provisional());
         assert_eq!(clients.session(client).caveats().corrected, []);
+    }
+}
+
+/// The pages were closed at the final result of the second round, which had a twist. Ben has won the first round's pot
+/// of 30, and Ana the second round. In format 17 that gave her its own pot of 8.
+#[test]
+fn a_twisted_round_has_the_largest_pot_and_stays_final_and_uncorrected() {
+    for game in ["17-mix-second-result"] {
+        let clients = reopen(game);
+
+        for client in [ANA, BEN] {
+            assert_eq!(scores(&clients, client), [[10, 20], [5, 3]], "{game}");
+            assert_eq!(points(&clients, client), [30, 30], "{game}");
+            assert!(!clients.session(client).is_result_provisional(), "{game}");
+            assert_eq!(clients.session(client).caveats().corrected, [], "{game}");
+        }
+    }
+}
+
+/// Of four players, Dee has vanished during the final. The pots were 45, 15 and 90. Ben's page is alone, so it could not
+/// declare any scores final by itself.
+#[test]
+fn a_podium_with_twisted_rounds_stays_final_and_only_teams_keep_their_pots() {
+    for (game, expected) in
+        [("17-party-mix-podium", [45, 45, 90]), ("17-party-mix-teams-podium", [45, 15, 90])]
+    {
+        let mut clients = Clients::new();
+
+        let ben = open(&mut clients, game, BEN);
+        clients.pass(30 * SECOND);
+
+        let snapshot = clients.snapshot(ben);
+        let pots: Vec<_> = snapshot.result.rounds.iter().map(|round| round.outcome.pot).collect();
+        assert!(matches!(snapshot.phase, Phase::Podium { .. }), "{game}");
+        assert_eq!(scores(&clients, ben), [[24, 12], [2, 6], [5, 4]], "{game}");
+        assert_eq!(pots, expected, "{game}");
+        assert!(!clients.session(ben).is_result_provisional(), "{game}");
+        assert_eq!(clients.session(ben).caveats().missing, [player(DEE)], "{game}");
+        assert_eq!(clients.session(ben).caveats().corrected, [], "{game}");
     }
 }

@@ -4,7 +4,7 @@
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
-use game::settings::Settings;
+use game::settings::{Settings, Twist};
 use game::stage::{RoundId, Stage};
 use game::team::Team;
 use game::{Phase as Shown, Session, Snapshot, TeamSnapshot};
@@ -308,10 +308,11 @@ impl Scores {
                 *sum = (sum.0 + u64::from(positive), sum.1 + u64::from(negative));
             }
             let is_final = record.settings.party() && round.round_no == record.settings.rounds();
+            let pot = scores.next_pot(&sums, record.settings, round.round_no, is_final);
             if record.settings.party() {
-                scores.add_shares(&sums, is_final, record.settings.graded());
+                scores.add_shares(&sums, pot, record.settings.graded());
             } else {
-                scores.add_points(&sums);
+                scores.add_points(&sums, pot);
             }
             for _ in 0..=u8::from(is_final) {
                 scores.add_teams(&sums, &record.teams);
@@ -320,8 +321,31 @@ impl Scores {
         scores
     }
 
-    fn add_points(&mut self, sums: &BTreeMap<PlayerId, (u64, u64)>) {
-        let pot = pot(sums);
+    /// The pot of the next round. Without teams, a round with a light, an arrow or a beat has the largest pot so far.
+    /// A final has twice that pot.
+    fn next_pot(
+        &mut self,
+        sums: &BTreeMap<PlayerId, (u64, u64)>,
+        settings: Settings,
+        round_no: u8,
+        is_final: bool,
+    ) -> u64 {
+        self.largest_pot = self.largest_pot.max(pot(sums));
+        let is_twisted = match settings.twist() {
+            Some(Twist::Light | Twist::Arrow | Twist::Beat) => true,
+            Some(Twist::Mix) => round_no > 1,
+            Some(Twist::Blind) | None => false,
+        };
+        if is_final {
+            2 * self.largest_pot
+        } else if is_twisted && !settings.teams() {
+            self.largest_pot
+        } else {
+            pot(sums)
+        }
+    }
+
+    fn add_points(&mut self, sums: &BTreeMap<PlayerId, (u64, u64)>, pot: u64) {
         let best = sums.values().map(|&(p, n)| (p.min(n), u64::MAX - p.abs_diff(n))).max();
         for (&player, &(p, n)) in sums {
             if p.min(n) > 0 && Some((p.min(n), u64::MAX - p.abs_diff(n))) == best {
@@ -331,9 +355,7 @@ impl Scores {
     }
 
     /// The Party rules. A run has so few players that the last place can have a weight of 1.
-    fn add_shares(&mut self, sums: &BTreeMap<PlayerId, (u64, u64)>, is_final: bool, graded: bool) {
-        self.largest_pot = self.largest_pot.max(pot(sums));
-        let pot = if is_final { 2 * self.largest_pot } else { pot(sums) };
+    fn add_shares(&mut self, sums: &BTreeMap<PlayerId, (u64, u64)>, pot: u64, graded: bool) {
         let pressed = sums.iter().filter(|(_, sum)| **sum != (0, 0));
         let key = |&(p, n): &(u64, u64)| (p.min(n), u64::MAX - p.abs_diff(n));
         let mut keys: Vec<_> = pressed.clone().map(|(_, sum)| key(sum)).collect();

@@ -123,8 +123,8 @@ fn due(
     }
 
     let since_start = room_time.saturating_since(times.start);
-    let awaits_late_start = since_start < party::late_start(record.settings, record.round.round_no)
-        && session.snapshot(at).starts_late;
+    let late_start = party::late_start(record.settings, record.round.round_no, session.rule());
+    let awaits_late_start = since_start < late_start && session.snapshot(at).starts_late;
     if awaits_late_start {
         return None;
     }

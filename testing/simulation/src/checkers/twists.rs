@@ -25,7 +25,7 @@ impl TwistedPresses {
         let counts = match rule {
             Rule::Light(lights) => obeys_light(lights, earlier, press),
             Rule::Arrow(arrows) => follows_arrow(arrows, earlier, press),
-            Rule::Beat(_) => earlier.last().is_none_or(|&last| keeps_beat(length, last, press)),
+            Rule::Beat(_) => keeps_beat(length, earlier, press),
         };
         earlier.push(press);
         counts
@@ -57,9 +57,51 @@ fn follows_arrow(arrows: Arrows, earlier: &[Press], press: Press) -> bool {
     !is_held && !is_wrong_after(&press, Duration::ZERO)
 }
 
-/// The gap is a beat, within 75 ms. The tempo rises from 2 to 3.5 a second, in steps of a thousandth.
-fn keeps_beat(length: Duration, last: Press, press: Press) -> bool {
-    let tempo = 2_000 + 1_500 * last.since_start.as_millis() / length.as_millis();
-    let gap = press.at.saturating_since(last.at);
-    gap.as_micros().abs_diff(1_000_000_000 / tempo) <= 75_000
+/// Each beat counts once: within a fifth of a beat, after the mean lag of about six presses is taken off, and at least
+/// half a beat after the previous press. The first press always hits. An even number of beats counts at most.
+fn keeps_beat(length: Duration, earlier: &[Press], press: Press) -> bool {
+    let beats = beats(length);
+    let in_round = beats.iter().filter(|&&(at, _)| at < micros(length)).count();
+    let mut lag = 0;
+    let mut hit = Vec::new();
+    let mut previous: Option<Press> = None;
+    let mut counts = false;
+    for (seen, &press) in (1..).zip(earlier.iter().chain([&press])) {
+        let time = micros(press.since_start) - lag;
+        let quarters = if previous.is_none() { 3 } else { 2 };
+        let number =
+            beats.iter().take_while(|&&(at, gap)| 4 * (time - at) > quarters * gap).count();
+        let (at, gap) = beats[number];
+        let is_on_beat = previous.is_none_or(|previous| {
+            5 * (time - at).abs() <= gap
+                && 2 * micros(press.at.saturating_since(previous.at)) >= gap
+        });
+        let is_unused = hit.iter().all(|&it| it < number);
+        counts =
+            is_on_beat && is_unused && number < in_round && hit.len() < in_round - in_round % 2;
+        if counts {
+            hit.push(number);
+        }
+        lag += (time - at) / i64::min(seen, 6);
+        previous = Some(press);
+    }
+    counts
+}
+
+/// The time and the length of each beat in microseconds, for twice the round's length. The tempo rises from 2 to 3.5 a
+/// second, in steps of a thousandth.
+fn beats(length: Duration) -> Vec<(i64, i64)> {
+    let length = micros(length);
+    let mut beats = Vec::new();
+    let mut at = 0;
+    while at < 2 * length {
+        let gap = 1_000_000_000 / (2_000 + 1_500 * (at.min(length) / 1_000) / (length / 1_000));
+        beats.push((at, gap));
+        at += gap;
+    }
+    beats
+}
+
+fn micros(span: Duration) -> i64 {
+    span.as_micros().try_into().expect("a run is short")
 }

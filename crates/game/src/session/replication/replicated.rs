@@ -1,9 +1,11 @@
-//! The session's replica of the game, together with its digest.
+//! The session's replica of the game, together with what is derived from it.
 
 use alloc::vec::Vec;
 
 use crate::changes::{Changes, MergeOutcome};
 use crate::delta::{Checksum, Delta, Digest, Section};
+use crate::party::RoundKind;
+use crate::result::MatchResult;
 use crate::state::GameState;
 
 /// The replicated state and, until the state changes, the digest that was last computed of it.
@@ -14,11 +16,17 @@ pub(super) struct Replicated {
     digest: Option<Digest>,
     /// The hashes of the previous digest that still hold. Presses change only those of the counts.
     valid_hashes: Vec<(Section, u64)>,
+    /// The result before a running round with a late start. It is kept here, so that a press need not compute it.
+    scores_for_late_start: MatchResult,
 }
 
 impl Replicated {
     pub(super) fn state(&self) -> &GameState {
         &self.state
+    }
+
+    pub(super) const fn scores_for_late_start(&self) -> &MatchResult {
+        &self.scores_for_late_start
     }
 
     /// Merges a delta into the state. The keys of what it raises are added to `changes`.
@@ -35,8 +43,27 @@ impl Replicated {
                 self.valid_hashes.clear();
             }
             self.valid_hashes.retain(|(section, _)| !matches!(section, Section::Counts(_)));
+            self.update_scores_for_late_start(changes);
         }
         outcome
+    }
+
+    fn update_scores_for_late_start(&mut self, changes: &Changes) {
+        let running = self.state.stage().filter(|_| self.state.is_in_round());
+        let with_late_start =
+            running.filter(|it| RoundKind::of(it.settings, it.round.round_no) != RoundKind::Plain);
+        let Some(record) = with_late_start else {
+            self.scores_for_late_start = MatchResult::default();
+            return;
+        };
+        // The entries of the running round are no part of the result.
+        let mut entries = changes.counts.iter().chain(&changes.commitments).chain(&changes.sealed);
+        let is_outdated = changes.stage
+            || !changes.members.is_empty()
+            || entries.any(|&(round, _)| round != record.round);
+        if is_outdated {
+            self.scores_for_late_start = MatchResult::of(&self.state);
+        }
     }
 
     /// The digest of the state, which is cached until the state changes.

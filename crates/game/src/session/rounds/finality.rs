@@ -67,6 +67,11 @@ impl Labels {
     pub(crate) const fn verdict_mut(&mut self) -> Option<&mut Verdict> {
         self.verdict.as_mut()
     }
+
+    /// Forgets which scores this page has shown, so that no other scores count as their correction.
+    pub(crate) fn forget_shown(&mut self) {
+        self.shown.clear();
+    }
 }
 
 impl Finality {
