@@ -28,6 +28,7 @@
 
 mod backup;
 pub(crate) mod chunks;
+pub(crate) mod comparison;
 mod copy;
 pub(crate) mod dots;
 mod history;
@@ -35,7 +36,7 @@ pub(crate) mod marks;
 pub(crate) mod nodes;
 pub(crate) mod position;
 pub(crate) mod reader;
-pub(crate) mod restore;
+mod restore;
 mod root;
 mod tree;
 pub(crate) mod unknown;

@@ -15,6 +15,7 @@ mod released;
 mod resets;
 mod restore_model;
 mod restored_rows;
+mod restored_size;
 mod sizes;
 pub(crate) mod trees;
 mod undo;

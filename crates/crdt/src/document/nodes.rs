@@ -67,6 +67,12 @@ impl Node {
         self.dot != self.origin
     }
 
+    /// Whether two instances differ only in their dots and parents. Two documents may have given one
+    /// dot to different writes, and a restored key may show where its original would not.
+    pub(crate) fn is_same_write(&self, other: &Self) -> bool {
+        *self == Self { dot: self.dot, parent: self.parent, ..other.clone() }
+    }
+
     /// Of the values of a register, the highest rank wins. A copy has the clock of its original, so
     /// it never wins over a write that has replaced the original. Legacy nodes have no clock, so
     /// among them every copy loses to every original.

@@ -5,8 +5,8 @@ use core::cell::RefCell;
 
 use super::{
     Tree,
+    comparison::Comparison,
     nodes::{ByDot, ByParent, Node},
-    restore::Restore,
     writer::Edit,
 };
 
@@ -37,7 +37,7 @@ pub(crate) enum Purpose<'a> {
     /// lost to concurrent ones are not read, since any write would drop them.
     FindPartial(&'a RefCell<ByDot>),
     /// To restore the counters of a backup.
-    Restore(&'a Restore<'a>),
+    Restore(&'a Comparison<'a>),
 }
 
 impl Reader<'_> {

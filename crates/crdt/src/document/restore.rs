@@ -1,18 +1,21 @@
 //! The edit that makes a tree show what a backup shows.
 //!
 //! A write that both trees have stays, and so do the concurrent edits of others below it. The other
-//! nodes of the tree are removed, and those of the backup are copied. Like any edit, this removes
-//! only nodes that the tree has. It says nothing about the dots of the backup, whose writes may be
-//! in effect at other replicas.
+//! nodes of the tree are removed, and those of the backup are copied as far as they [show](shown).
+//! Like any edit, this removes only nodes that the tree has. It says nothing about the dots of the
+//! backup, whose writes may be in effect at other replicas.
 
-use alloc::{sync::Arc, vec, vec::Vec};
+mod shown;
+
+use alloc::{vec, vec::Vec};
 use core::cell::RefCell;
 
 use super::{
     Tree,
+    comparison::Comparison,
     copy::{self, Identity},
-    dots::{Dot, Dots, Span},
-    nodes::{ByParent, Form, Node},
+    dots::{Dot, Span},
+    nodes::{ByDot, ByParent, Node},
     reader::{Purpose, Reader, Scope},
     visit::{Kind, Shared, Step, Visit},
     writer::Writer,
@@ -25,97 +28,72 @@ pub(super) fn read_as<T: Shared>(reader: &Reader<'_>) {
     T::empty().visit(Visit::root(Step::Read(reader), true));
 }
 
-/// The comparison of a backup with the tree of a writer.
-pub(crate) struct Restore<'a> {
-    pub(crate) backup: &'a Tree,
-    pub(crate) writer: &'a Writer<'a>,
-    /// For each row or key that both trees have, a node whose parent is its dot in the backup, and
-    /// whose dot is that in the writer's tree. Restorations can give it several dots in each tree.
-    twins: ByParent,
-    /// The nodes of the writer's tree that stay.
-    kept: RefCell<Dots>,
-    /// The nodes of the backup that need no copy.
-    covered: RefCell<Dots>,
-}
-
 pub(super) fn write(backup: &Tree, writer: &Writer<'_>, read_as_state: ReadAsState) {
-    let mut restore = Restore {
-        backup,
-        writer,
-        twins: ByParent::default(),
-        kept: RefCell::default(),
-        covered: RefCell::default(),
-    };
-    restore.match_writes();
+    let comparison = compare(backup, writer);
     // Only the type knows which nodes form one counter, because equal keys can differ in bytes.
     read_as_state(&Reader {
         tree: backup,
         scope: Scope::All,
         unreadable: &RefCell::default(),
-        purpose: Purpose::Restore(&restore),
+        purpose: Purpose::Restore(&comparison),
     });
-    restore.write_differences();
+    remove_surplus(&comparison);
+    copy_missing(&comparison);
 }
 
-impl Restore<'_> {
-    /// The dots that a row or key of the backup has in the writer's tree.
-    pub(crate) fn twins_of(&self, parent: Dot) -> impl Iterator<Item = Dot> {
-        self.twins.field(parent, 0).map(|twin| twin.dot)
-    }
-
-    /// Leaves a node of the writer's tree in place, whether the backup has it or not.
-    pub(crate) fn keep(&self, node: &Node) {
-        self.kept.borrow_mut().insert(Span::of(node.dot));
-    }
-
-    /// Does not copy a node of the backup.
-    pub(crate) fn cover(&self, node: &Node) {
-        self.covered.borrow_mut().insert(Span::of(node.dot));
-    }
-
-    fn match_writes(&mut self) {
-        let tree = self.writer.tree;
-        let no_value = Arc::<[u8]>::default();
-        let pair = |theirs, ours| Node::new(ours, theirs, 0, Form::Row, Arc::clone(&no_value));
-        self.twins.insert(&pair(Dot::ROOT, Dot::ROOT));
-        let mut waiting = vec![Dot::ROOT];
-        while let Some(parent) = waiting.pop() {
-            let homes: Vec<_> = self.twins_of(parent).collect();
-            for node in content(self.backup, parent) {
-                let is_twin = |it: &&Node| is_same_write(it, node) && homes.contains(&it.parent);
-                let mut has_twin = false;
-                for twin in tree.instances(node.origin).filter(is_twin) {
-                    has_twin = true;
-                    self.keep(twin);
-                    self.twins.insert(&pair(node.dot, twin.dot));
-                }
-                if has_twin {
-                    self.cover(node);
-                    waiting.push(node.dot);
-                }
+/// Finds the writes that both trees have in the same place.
+fn compare<'a>(backup: &'a Tree, writer: &'a Writer<'a>) -> Comparison<'a> {
+    let mut comparison = Comparison::new(backup, writer);
+    let mut waiting = vec![Dot::ROOT];
+    while let Some(parent) = waiting.pop() {
+        let homes: Vec<_> = comparison.twins_of(parent).collect();
+        for node in content(backup, parent) {
+            let is_twin = |it: &&Node| it.is_same_write(node) && homes.contains(&it.parent);
+            let mut has_twin = false;
+            for twin in writer.tree.instances(node.origin).filter(is_twin) {
+                has_twin = true;
+                comparison.keep(twin);
+                comparison.add_twin(node.dot, twin.dot);
+            }
+            if has_twin {
+                comparison.cover(node);
+                waiting.push(node.dot);
             }
         }
     }
+    comparison
+}
 
-    fn write_differences(&self) {
-        let Self { backup, writer, .. } = *self;
-        let kept = self.kept.borrow();
-        let covered = self.covered.borrow();
-        for twin in self.twins.iter() {
-            for node in content(writer.tree, twin.dot).filter(|it| !kept.contains(it.dot)) {
-                writer.remove(node.dot);
-            }
-            for node in content(backup, twin.parent).filter(|it| !covered.contains(it.dot)) {
-                copy::write(writer, node, backup.children(), twin.dot, Identity::Same);
-            }
+fn remove_surplus(comparison: &Comparison<'_>) {
+    let writer = comparison.writer;
+    for (_, home) in comparison.twins() {
+        for node in content(writer.tree, home).filter(|it| !comparison.is_kept(it)) {
+            writer.remove(node.dot);
         }
     }
 }
 
-/// Whether two instances differ only in their dots and parents. Two documents may have given one
-/// dot to different writes, and a restored key may show where its original would not.
-fn is_same_write(one: &Node, other: &Node) -> bool {
-    *one == Node { dot: one.dot, parent: one.parent, ..other.clone() }
+fn copy_missing(comparison: &Comparison<'_>) {
+    let Comparison { backup, writer, .. } = *comparison;
+    // Several instances in the backup can have one home, which must get each of their writes once.
+    let mut missing = ByParent::default();
+    for (parent, home) in comparison.twins() {
+        for node in content(backup, parent).filter(|it| !comparison.is_covered(it)) {
+            missing.insert(&Node { parent: home, ..node.clone() });
+        }
+    }
+
+    let mut nodes = missing.iter().peekable();
+    while let Some(home) = nodes.peek().map(|node| node.parent) {
+        let mut tops = ByDot::new();
+        while let Some(node) = nodes.next_if(|node| node.parent == home) {
+            tops.insert(node.clone());
+        }
+        let shown = shown::select(tops, backup);
+        for top in shown.below(Span::of(Dot::ROOT)) {
+            copy::write(writer, top, &shown, home, Identity::Same);
+        }
+    }
 }
 
 /// The children of a node, without the note, which describes the replicas and not the state.

@@ -93,8 +93,8 @@ impl Shared for Counter {
             Step::Stamp(_) => {}
             Step::Write(writer) => self.write(visit, writer),
             Step::Read(reader) => {
-                if let Purpose::Restore(restore) = reader.purpose {
-                    return restore::write(visit, restore);
+                if let Purpose::Restore(comparison) = reader.purpose {
+                    return restore::write(visit, comparison);
                 }
                 let nodes = visit.nodes(reader.tree.children());
                 let ledger = Ledger::read(&nodes, &|node| reader.report_unreadable(node));

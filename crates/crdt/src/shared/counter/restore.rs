@@ -5,17 +5,17 @@
 use alloc::vec::Vec;
 
 use super::ledger::Ledger;
-use crate::document::{Visit, dots::Dot, restore::Restore};
+use crate::document::{Visit, comparison::Comparison, dots::Dot};
 
 /// `visit` has arrived at the counter in the backup.
-pub(super) fn write(visit: Visit<'_>, restore: &Restore<'_>) {
-    let index = restore.backup.children();
+pub(super) fn write(visit: Visit<'_>, comparison: &Comparison<'_>) {
+    let index = comparison.backup.children();
     let mut homes = Vec::<Dot>::new();
     let mut replaced = Vec::new();
     let mut copied = Vec::new();
     for &parent in visit.parents {
         let mut has_twin = false;
-        for home in restore.twins_of(parent) {
+        for home in comparison.twins_of(parent) {
             has_twin = true;
             if let Err(at) = homes.binary_search(&home) {
                 homes.insert(at, home);
@@ -28,7 +28,7 @@ pub(super) fn write(visit: Visit<'_>, restore: &Restore<'_>) {
 
     let mut nodes = Vec::new();
     for &home in &homes {
-        nodes.extend(restore.writer.tree.children().field(home, visit.label));
+        nodes.extend(comparison.writer.tree.children().field(home, visit.label));
     }
     let wanted = Ledger::read(&visit.nodes(index), &|_| {});
     if nodes.is_empty() || i64::try_from(wanted.sum()).is_err() {
@@ -37,16 +37,16 @@ pub(super) fn write(visit: Visit<'_>, restore: &Restore<'_>) {
     }
 
     for node in &nodes {
-        restore.keep(node);
+        comparison.keep(node);
     }
     for node in replaced {
-        restore.cover(node);
+        comparison.cover(node);
     }
     nodes.extend(copied);
     let mut ledger = Ledger::read(&nodes, &|_| {});
     if ledger.sum() != wanted.sum() {
         // The backup's additions are in its number, and must not count again if they arrive later.
         ledger.observe(&wanted);
-        ledger.assign(&homes, visit.label, restore.writer, wanted.sum());
+        ledger.assign(&homes, visit.label, comparison.writer, wanted.sum());
     }
 }
