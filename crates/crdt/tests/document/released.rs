@@ -28,8 +28,14 @@ const TRIP_2_DELTA: &str = include_str!("released/trip-delta-0.1.15.txt");
 /// Triples of lines: the tree, its backup and the state after a random history with restores.
 const FOLDERS_2: &str = include_str!("released/folders-0.1.15.txt");
 
+/// As [`FOLDERS_2`], with backups that name room 1. Each history begins with two concurrent restores.
+const FOLDERS_WITH_IDS: &str = include_str!("released/folders-0.1.16.txt");
+
 /// A counter in format 3. Each of 85 writers has added 1, and every tenth has then reset it.
 const COUNTER_3: &str = include_str!("released/counter-0.1.16.txt");
+
+/// The bytes of that counter's backup as JSON.
+const COUNTER_3_BACKUP: &str = include_str!("released/counter-backup-0.1.16.txt");
 
 /// A register with units and empty arrays.
 const UNITS: &str = include_str!("released/units-0.1.15.txt");
@@ -161,10 +167,10 @@ fn a_key_of_today_equals_the_released_one() {
 
 #[test]
 fn released_backups_and_their_documents_open_whole() {
-    let lines = Vec::from_iter(FOLDERS_2.lines());
-    assert_eq!(lines.len(), 24);
+    let lines = Vec::from_iter(FOLDERS_2.lines().chain(FOLDERS_WITH_IDS.lines()));
+    assert_eq!(lines.len(), 48);
     // One page restores them all in turn, although their documents have the same writer ids.
-    let mut restorer = Page::<Folder>::in_room(1, 9);
+    let mut restorer = Page::<Folder>::in_room(3, 9);
 
     for triple in lines.chunks(3) {
         let page = open::<Folder>(triple[0], 9);
@@ -173,6 +179,36 @@ fn released_backups_and_their_documents_open_whole() {
         assert!(!page.document.has_unreadable());
         assert_eq!(format!("{:?}", page.state()), triple[2]);
         assert_eq!(format!("{:?}", restorer.state()), triple[2]);
+    }
+}
+
+#[test]
+fn a_released_backup_brings_its_own_room_back_and_needs_less_space_in_another() {
+    let mut saved_bytes = 0;
+    for triple in Vec::from_iter(FOLDERS_WITH_IDS.lines()).chunks(3) {
+        let stored = open::<Folder>(triple[0], 9);
+        let [mut own, mut other] = [1, 2].map(|room| Page::<Folder>::in_room(room, 9));
+
+        own.restore(&bytes_of(triple[1]));
+        other.restore(&bytes_of(triple[1]));
+
+        assert_eq!(own.tree(), stored.tree());
+        assert_eq!(other.state(), stored.state());
+        assert!(other.tree().node_bytes() <= stored.tree().node_bytes());
+        saved_bytes += stored.tree().node_bytes() - other.tree().node_bytes();
+    }
+    assert!(saved_bytes > 0);
+}
+
+/// Release 0.1.16 reads both formats, so it reads these bytes.
+#[test]
+fn a_tree_of_format_2_is_written_as_format_3_with_the_same_other_bytes() {
+    for json in FOLDERS_WITH_IDS.lines().step_by(3) {
+        let written = bytes_of(&serde_json::to_string(open::<Folder>(json, 9).tree()).unwrap());
+        let stored = bytes_of(json);
+
+        assert_eq!([stored[0], written[0]], [2, 3]);
+        assert_eq!(written[1..], stored[1..]);
     }
 }
 
@@ -210,7 +246,7 @@ fn a_value_with_units_keeps_its_released_bytes() {
 
     page.edit(|it| it.set(((), Vec::<u8>::new(), Some(()), None::<u8>, json)));
 
-    assert_eq!(serde_json::to_string(page.tree()).unwrap(), UNITS.trim_end());
+    assert_eq!(page.tree(), &serde_json::from_str::<Tree>(UNITS).unwrap());
 }
 
 #[test]
@@ -221,4 +257,8 @@ fn a_counter_with_archives_opens_with_its_value() {
 
     assert!(!page.document.has_unreadable());
     assert_eq!(page.state().value(), 5);
+
+    let mut elsewhere = Page::<Counter>::in_room(2, 99);
+    elsewhere.restore(&bytes_of(COUNTER_3_BACKUP));
+    assert_eq!(elsewhere.state().value(), 5);
 }

@@ -26,7 +26,7 @@ const RELEASED: &[u8] = &[
 
 /// The same tree after an assignment to its counter and an undone removal. Users store such bytes.
 const GOLDEN: &[u8] = &[
-    2, 2, 1, 28, 171, 2, 20, 3, 1, 0, 0, 17, 177, 229, 199, 2, 1, 7, 10, 0, 0, 187, 142, 192, 17,
+    3, 2, 1, 28, 171, 2, 20, 3, 1, 0, 0, 17, 177, 229, 199, 2, 1, 7, 10, 0, 0, 187, 142, 192, 17,
     3, 3, 1, 3, 1, 6, 0, 2, 3, 1, 3, 33, 6, 0, 0, 195, 120, 233, 255, 33, 2, 3, 98, 104, 105, 6, 0,
     0, 29, 87, 158, 186, 4, 2, 3, 6, 5, 1, 3, 4, 0, 6, 0, 0, 0, 33, 14, 4, 32, 217, 4, 1, 6, 2, 3,
     0, 2, 97, 98, 6, 0, 0, 29, 87, 158, 186, 37, 4, 5, 10, 1, 6, 6, 3, 6, 0, 0, 79, 134, 121, 44,
@@ -171,7 +171,7 @@ fn the_encoding_is_that_of_the_golden_vector() {
     assert!(LABELS.iter().all(|label| GOLDEN.windows(4).any(|it| it == label.to_le_bytes())));
     assert_eq!(
         bytes(&golden_page().tree().summary()),
-        [17, 2, 2, 1, 28, 171, 2, 8, 3, 1, 111, 255, 229, 171, 7, 33, 245, 190]
+        [17, 3, 2, 1, 28, 171, 2, 8, 3, 1, 111, 255, 229, 171, 7, 33, 245, 190]
     );
     assert_eq!(Document::<Everything>::fingerprint(), 12_874_365_652_926_803_333);
 

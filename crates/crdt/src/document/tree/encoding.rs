@@ -14,11 +14,8 @@
 //! Numbers without a width are varints. A step leads from the previous dot, parent or origin.
 //! The decoder's time and memory follow the length of its input, whatever the numbers say.
 //!
-//! Releases up to 0.1.14 wrote format 1, whose headers have no flags. They refuse format 2 as a
-//! whole, and a page of theirs leaves what it can't decode in its stores.
-//!
-//! Format 3 adds two forms for counters with many writers. A tree without them is still written as
-//! format 2, which an open tab of release 0.1.15 can read.
+//! Two earlier formats are still read. The headers of format 1 have no flags. Format 2 lacks the two
+//! forms for counters with many writers.
 
 use alloc::vec::Vec;
 use core::fmt::{self, Formatter};
@@ -39,10 +36,10 @@ use crate::document::{
 };
 
 /// The version of the encoding.
-const FORMAT: u8 = 2;
+const FORMAT: u8 = 3;
 
-/// The version of a tree that has an archive, or refers to one.
-const ARCHIVE_FORMAT: u8 = 3;
+/// The version without [`Form::Archive`] and [`Form::ShortAssignment`].
+const FORMAT_WITHOUT_ARCHIVES: u8 = 2;
 
 /// The version whose nodes are all [`Form::Legacy`].
 const LEGACY_FORMAT: u8 = 1;
@@ -93,8 +90,8 @@ impl Header {
             3 => Form::Row,
             4 => Form::Share,
             5 => Form::Assignment,
-            6 if input.format == ARCHIVE_FORMAT => Form::Archive,
-            7 if input.format == ARCHIVE_FORMAT => Form::ShortAssignment,
+            6 if input.format == FORMAT => Form::Archive,
+            7 if input.format == FORMAT => Form::ShortAssignment,
             _ => return None,
         };
         let has = |bit: u8| flags >> bit & 1 == 1;
@@ -119,9 +116,6 @@ pub(in crate::document) fn encode_tree(tree: &Tree) -> Vec<u8> {
         output.dot(&mut previous.dot, node.dot);
         output.dot(&mut previous.parent, node.parent);
         let header = Header::of(node);
-        if matches!(node.form, Form::Archive | Form::ShortAssignment) {
-            output.bytes[0] = ARCHIVE_FORMAT;
-        }
         let index = headers.iter().position(|other| *other == header);
         output.count(index.map_or(0, |index| index + 1));
         if index.is_none() {
@@ -334,7 +328,7 @@ impl<'a> Input<'a> {
 }
 
 fn is_known(format: u8) -> bool {
-    matches!(format, LEGACY_FORMAT | FORMAT | ARCHIVE_FORMAT)
+    matches!(format, LEGACY_FORMAT | FORMAT_WITHOUT_ARCHIVES | FORMAT)
 }
 
 impl Serialize for Tree {
