@@ -142,6 +142,17 @@ fn a_reset_sends_only_the_writers_that_have_added_lately() {
     assert!(largest < 800, "{largest}");
 }
 
+/// The README of `seesaw-yew` gives this figure. The writer ids of one member share their upper half.
+#[test]
+fn a_page_load_that_adds_to_a_counter_takes_about_23_bytes() {
+    let mut dice = Dice(1);
+    let writers = (0..500).map(|_| (0x9e37_79b9 << 32) + dice.below(1 << 31) as u64 * 2);
+
+    let (page, _) = reset_regularly(writers);
+
+    assert_eq!((page.tree().size() + 250) / 500, 23);
+}
+
 #[test]
 fn an_archived_writer_can_still_add_and_undo() {
     let mut ana = page_after(|counter: &mut Counter| counter.add(100));
