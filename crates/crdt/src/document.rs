@@ -56,7 +56,7 @@ pub use visit::Visit;
 use self::{
     backup::Backup,
     dots::Dot,
-    history::{Direction, History, Record},
+    history::{Direction, Group, History, Record},
     nodes::{ByDot, ByParent, Form},
     reader::{Purpose, Reader, Scope},
     restore::ReadAsState,
@@ -92,6 +92,8 @@ struct Untyped {
     is_outdated: bool,
     id: Option<backup::Id>,
     history: History,
+    /// The shares of counters that [`Document::edit_without_undo`] has written.
+    unrecorded_shares: ByDot,
 }
 
 /// Visits the state. Behind this type, the code of a document exists once for all types.
@@ -149,7 +151,7 @@ impl<T: Shared> Document<T> {
         limit: usize,
         edit: impl FnOnce(&mut T) -> Result<R, E>,
     ) -> Result<(R, Tree), E> {
-        self.untyped.history.end_step();
+        self.untyped.history.end_group();
         self.amend(writer, limit, edit)
     }
 
@@ -166,17 +168,24 @@ impl<T: Shared> Document<T> {
         limit: usize,
         edit: impl FnOnce(&mut T) -> Result<R, E>,
     ) -> Result<(R, Tree), E> {
-        let open = OpenEdit { edit: self.untyped.begin(writer), document: self };
-        let Self { state, untyped } = &mut *open.document;
-        state.visit(Visit::root(Step::Stamp(&open.edit), false));
-        let result = edit(state)?;
-        let mut writer = Writer::new(&untyped.tree, &open.edit);
-        writer.is_outdated = untyped.is_outdated;
-        writer.has_unreadable = untyped.unreadable.borrow().len() > 0;
-        state.visit(Visit::root(Step::Write(&writer), false));
-        unknown::write(state, &[Dot::ROOT], &writer);
-        let (delta, intent) = writer.finish()?;
-        Ok((result, untyped.commit(&delta, intent, limit)?))
+        self.write(writer, limit, true, edit)
+    }
+
+    /// As [`edit`](Self::edit), for a change that the program makes on its own, such as a clean-up.
+    ///
+    /// This edit is no step, so no [undo](Self::undo) takes it back. It does not end the step that
+    /// [`amend`](Self::amend) continues, and what could be redone still can. An undo treats it as
+    /// the edit of another replica.
+    ///
+    /// # Errors
+    /// As for [`edit`](Self::edit).
+    pub fn edit_without_undo<R, E: From<Error>>(
+        &mut self,
+        writer: u64,
+        limit: usize,
+        edit: impl FnOnce(&mut T) -> Result<R, E>,
+    ) -> Result<(R, Tree), E> {
+        self.write(writer, limit, false, edit)
     }
 
     /// Takes back the last edit of this document, and returns the delta of that, if there was an edit.
@@ -187,6 +196,7 @@ impl<T: Shared> Document<T> {
     ///   replaced it, even if that write has not arrived here yet.
     /// - A new row into which others have written stays as it is. So does a new key, except that
     ///   its counters and collections lose what the edit had added to them.
+    /// - Such a row also stays if an [amendment](Self::amend) has replaced their writes, which return.
     /// - A removed row returns to its place with its id and all its fields.
     /// - What several replicas restore shows once.
     ///
@@ -230,7 +240,10 @@ impl<T: Shared> Document<T> {
     ///
     /// This is an edit, so it removes only what this replica has seen, and concurrent additions to a
     /// counter count on top of it. It is one step to undo, even if it changes nothing. Rows keep
-    /// their ids, and nothing is doubled if several replicas restore the same backup.
+    /// their ids.
+    ///
+    /// Replicas that restore one backup at the same time each write its rows. The rows then show
+    /// once, but take their space several times. A restore into a new document writes each row once.
     ///
     /// A backup with this document's [id](Self::set_id) is first merged, like the state of any
     /// replica, and an undo does not take that merge back. Any other backup is copied, so its rows
@@ -305,6 +318,29 @@ impl<T: Shared> Document<T> {
         let Ok((delta, _)) = writer.finish() else { return Tree::default() };
         self.untyped.tree.absorb(&delta).unwrap_or_default()
     }
+
+    fn write<R, E: From<Error>>(
+        &mut self,
+        writer: u64,
+        limit: usize,
+        is_recorded: bool,
+        edit: impl FnOnce(&mut T) -> Result<R, E>,
+    ) -> Result<(R, Tree), E> {
+        let open = OpenEdit { edit: self.untyped.begin(writer), document: self };
+        let Self { state, untyped } = &mut *open.document;
+        state.visit(Visit::root(Step::Stamp(&open.edit), false));
+        let result = edit(state)?;
+
+        let mut writer = Writer::new(&untyped.tree, &open.edit);
+        writer.is_outdated = untyped.is_outdated;
+        writer.has_unreadable = untyped.unreadable.borrow().len() > 0;
+        writer.is_recorded = is_recorded;
+        writer.unrecorded_shares = Some(&untyped.unrecorded_shares);
+        state.visit(Visit::root(Step::Write(&writer), false));
+        unknown::write(state, &[Dot::ROOT], &writer);
+        let (delta, intent) = writer.finish()?;
+        Ok((result, untyped.commit(&delta, intent, limit, is_recorded)?))
+    }
 }
 
 impl<T: Shared> Default for Document<T> {
@@ -347,10 +383,22 @@ impl Untyped {
         Edit::new(writer, self.author.unwrap_or(writer), next)
     }
 
-    fn commit(&mut self, delta: &Tree, intent: Intent, limit: usize) -> Result<Tree, Error> {
-        let (diff, news) = self.apply_own(delta, limit, self.tree.node_bytes())?;
-        if diff.is_news() {
-            self.history.record_edit(Record::new(diff, intent, &self.tree));
+    fn commit(
+        &mut self,
+        delta: &Tree,
+        intent: Intent,
+        limit: usize,
+        is_recorded: bool,
+    ) -> Result<Tree, Error> {
+        let before = self.tree.node_bytes();
+        let diff = self.tree.apply(delta);
+        let news = self.accept_own(&diff, limit, before)?;
+        if !is_recorded {
+            for share in diff.added.into_iter().filter(|node| node.form == Form::Share) {
+                self.unrecorded_shares.insert(share);
+            }
+        } else if diff.is_news() {
+            self.history.record_edit(diff, intent, &self.tree);
         }
         Ok(news)
     }
@@ -371,13 +419,13 @@ impl Untyped {
 
         let restored = self.write_restore(&backup.tree, writer, read_as_state);
         let applied = restored.and_then(|(delta, intent)| {
-            let (diff, own_news) = self.apply_own(&delta, limit, before)?;
-            news.merge(&own_news);
+            let diff = self.tree.apply(&delta);
+            news.merge(&self.accept_own(&diff, limit, before)?);
             self.history.record_alone(Record::of_restore(diff, intent, &self.tree, limit));
             Ok(news)
         });
         if applied.is_ok() {
-            self.forget_unreadable(&merged);
+            self.forget_removed(&merged);
         } else {
             self.tree.undo(&merged);
         }
@@ -399,7 +447,7 @@ impl Untyped {
         writer.finish()
     }
 
-    /// Takes back the last record.
+    /// Takes back the last group of the history, either whole or not at all.
     fn revert(
         &mut self,
         direction: Direction,
@@ -407,28 +455,39 @@ impl Untyped {
         limit: usize,
         view: View<'_>,
     ) -> Result<Option<Tree>, Error> {
-        let Some(record) = self.history.last(direction) else { return Ok(None) };
-        let limit = record.limit(limit);
-        let edit = self.begin(writer);
-        let writer = Writer::new(&self.tree, &edit);
-        record.revert(&writer, limit);
-        let (delta, _) = writer.finish()?;
-        let (diff, news) = self.apply_own(&delta, limit, self.tree.node_bytes())?;
-        self.read(Scope::Changed(&self.paths_to(&diff)), view);
-        self.history.record_reversal(direction, diff, &self.tree);
+        let Some(group) = self.history.last(direction) else { return Ok(None) };
+        let limit = group.limit(limit);
+        let before = self.tree.node_bytes();
+        let mut whole = Diff::default();
+        let mut inverse = Group::default();
+        for record in group.records() {
+            let edit = self.begin(writer);
+            let writer = Writer::new(&self.tree, &edit);
+            record.revert(&writer, limit);
+            let diff = match writer.finish() {
+                Ok((delta, _)) => self.tree.apply(&delta),
+                Err(error) => {
+                    self.tree.undo(&whole);
+                    return Err(error);
+                }
+            };
+            // A reversal without an effect leaves nothing to take back.
+            if diff.is_news() {
+                whole.extend(&diff);
+                inverse.push(record.inverse(diff, &self.tree));
+            }
+        }
+
+        let news = self.accept_own(&whole, limit, before)?;
+        self.read(Scope::Changed(&self.paths_to(&whole)), view);
+        self.history.record_reversal(direction, inverse);
         Ok(Some(news))
     }
 
     /// A change beyond the limit is allowed if the nodes take no more bytes than they did `before`.
-    fn apply_own(
-        &mut self,
-        delta: &Tree,
-        limit: usize,
-        before: usize,
-    ) -> Result<(Diff, Tree), Error> {
-        let diff = self.tree.apply(delta);
+    fn accept_own(&mut self, diff: &Diff, limit: usize, before: usize) -> Result<Tree, Error> {
         let fits = self.tree.size() <= limit || self.tree.node_bytes() <= before;
-        self.accept(&diff, fits).map(|news| (diff, news))
+        self.accept(diff, fits)
     }
 
     /// Returns the delta of a change that fits, and takes back one that does not.
@@ -437,13 +496,14 @@ impl Untyped {
             self.tree.undo(diff);
             return Err(Error::TooLarge);
         }
-        self.forget_unreadable(diff);
+        self.forget_removed(diff);
         Ok(self.tree.news(diff))
     }
 
-    fn forget_unreadable(&mut self, diff: &Diff) {
+    fn forget_removed(&mut self, diff: &Diff) {
         for node in &diff.removed {
             self.unreadable.get_mut().remove(node.dot);
+            self.unrecorded_shares.remove(node.dot);
         }
     }
 

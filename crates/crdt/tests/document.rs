@@ -21,10 +21,12 @@ pub(crate) mod trees;
 mod undo;
 mod undo_conflicts;
 mod undo_groups;
+mod undo_groups_with_friends;
 mod undo_instances;
 mod undo_model;
 mod unknown_fields;
 mod values;
+mod without_undo;
 
 use delta_crdt::document::{Document, Tree};
 use delta_crdt::{Error, List, Register, RowId, Shared};
@@ -103,6 +105,14 @@ impl<T: Shared> Page<T> {
     fn amend<R>(&mut self, edit: impl FnOnce(&mut T) -> R) -> R {
         let amended = self.document.amend(self.writer, NO_LIMIT, |it| Ok::<_, Error>(edit(it)));
         let (result, delta) = amended.expect("the edit is valid");
+        self.delta = delta;
+        result
+    }
+
+    fn edit_without_undo<R>(&mut self, edit: impl FnOnce(&mut T) -> R) -> R {
+        let edit = |state: &mut T| Ok::<_, Error>(edit(state));
+        let edited = self.document.edit_without_undo(self.writer, NO_LIMIT, edit);
+        let (result, delta) = edited.expect("the edit is valid");
         self.delta = delta;
         result
     }

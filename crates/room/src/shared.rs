@@ -88,7 +88,7 @@ use time::Time;
 use time::agreement::Agreement;
 use value::Author;
 #[doc(hidden)]
-pub use value::{Direction, Edit, Edited, Plain, Value};
+pub use value::{Direction, Edit, Edited, Plain, UndoStep, Value};
 pub use value::{Shareable, State};
 
 /// A type of ephemeral messages. Every type with these traits is one. The format is that of a [`State`].

@@ -240,6 +240,14 @@ impl Tree {
 }
 
 impl Diff {
+    /// Adds what the next merge did, so that both merges count as one.
+    pub(crate) fn extend(&mut self, next: &Self) {
+        self.seen.extend_from_slice(&next.seen);
+        self.added.extend_from_slice(&next.added);
+        self.removed.extend_from_slice(&next.removed);
+        self.revoked.extend_from_slice(&next.revoked);
+    }
+
     pub(crate) fn is_news(&self) -> bool {
         !self.seen.is_empty() || !self.revoked.is_empty()
     }

@@ -71,6 +71,10 @@ pub(crate) struct Writer<'a> {
     pub(crate) is_outdated: bool,
     /// Whether the tree has a node that the state can't read.
     pub(crate) has_unreadable: bool,
+    /// Whether the history records the edit.
+    pub(super) is_recorded: bool,
+    /// The shares of counters that this document has written without recording that.
+    pub(super) unrecorded_shares: Option<&'a ByDot>,
     /// The highest clock of the nodes that the edit copies from another tree.
     pub(super) copied_clock: u32,
     /// The unknown nodes below the rows and keys that the edit removes, and those that it copies.
@@ -89,6 +93,8 @@ impl<'a> Writer<'a> {
             edit,
             is_outdated: false,
             has_unreadable: false,
+            is_recorded: true,
+            unrecorded_shares: None,
             copied_clock: 0,
             unknown_removed: RefCell::default(),
             unknown_copied: RefCell::default(),
@@ -128,6 +134,13 @@ impl<'a> Writer<'a> {
     /// Says what an undo restores in place of the removed node with the same dot.
     pub(crate) fn restore_as(&self, node: Node) {
         self.intent.borrow_mut().returning.insert(node);
+    }
+
+    /// Whether the edit may go on from the total in a share of its writer. Recorded and unrecorded
+    /// additions have separate shares, so that an undo can take back the first kind alone.
+    pub(crate) fn may_continue(&self, share: &Node) -> bool {
+        let was_recorded = self.unrecorded_shares.is_none_or(|it| it.get(share.dot).is_none());
+        was_recorded == self.is_recorded
     }
 
     /// Whether the delta removes this node of the tree.

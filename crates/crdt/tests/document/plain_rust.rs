@@ -9,10 +9,10 @@ use super::{Dice, NO_LIMIT, Page};
 
 #[derive(Shared, Clone, Debug, Default, PartialEq)]
 pub(super) struct Folder {
-    name: Register<usize>,
+    pub(super) name: Register<usize>,
     pub(super) count: Counter,
     tags: Set<usize>,
-    list: List<Folder>,
+    pub(super) list: List<Folder>,
     pub(super) map: Map<usize, Folder>,
 }
 

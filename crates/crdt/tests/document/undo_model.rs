@@ -172,7 +172,7 @@ fn run_together(mut dice: Dice) {
         let turn = dice.below(3);
         let page = &mut pages[turn];
         let [done, undone] = &mut stacks[turn];
-        match dice.below(6) {
+        match dice.below(7) {
             0 | 1 => {
                 assert_eq!(page.undo(), !done.is_empty());
                 undone.extend(done.pop().and_then(|step| apply(&mut rows, step)));
@@ -180,6 +180,12 @@ fn run_together(mut dice: Dice) {
             2 => {
                 assert_eq!(page.redo(), !undone.is_empty());
                 done.extend(undone.pop().and_then(|step| apply(&mut rows, step)));
+            }
+            3 => {
+                // For the model, an edit without undo is that of another writer.
+                let fresh = (page.writer + 10, number);
+                let step = page.edit_without_undo(|list| edit_row(list, &rows, fresh, &mut dice));
+                apply(&mut rows, step);
             }
             _ => {
                 let fresh = (page.writer, number);

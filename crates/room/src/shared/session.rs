@@ -13,7 +13,7 @@ use super::error::Error;
 use super::frame::{self, Ephemeral};
 use super::keeping::{Kept, Store, StoreRequest, StoreUpdate};
 use super::time::{Basis, ServerTime};
-use super::value::{Author, Direction, Edit, State, Value};
+use super::value::{Author, Direction, Edit, State, UndoStep, Value};
 use super::{EncodedPresence, EphemeralMessage, Origin, Shared, Source, limits};
 use crate::session::Session;
 
@@ -53,17 +53,12 @@ impl<V: Value> Draft<V> {
     /// # Errors
     ///
     /// The edit has failed or is refused.
-    pub fn edit(&mut self, edit: Edit<'_, V::State>) -> Result<Option<V::Delta>, Error> {
-        self.value.edit(self.author, edit)
-    }
-
-    /// As [`edit`](Self::edit), for an edit that joins the undo step before it.
-    ///
-    /// # Errors
-    ///
-    /// The edit has failed or is refused.
-    pub fn amend(&mut self, edit: Edit<'_, V::State>) -> Result<Option<V::Delta>, Error> {
-        self.value.amend(self.author, edit)
+    pub fn edit(
+        &mut self,
+        step: UndoStep,
+        edit: Edit<'_, V::State>,
+    ) -> Result<Option<V::Delta>, Error> {
+        self.value.edit(self.author, step, edit)
     }
 }
 
@@ -173,7 +168,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     /// The edit has failed or is refused, or the session is over.
     pub fn edit(&mut self, now: Instant, edit: Edit<'_, V::State>) -> Result<(), Error> {
         let mut draft = self.lend();
-        let delta = draft.edit(edit);
+        let delta = draft.edit(UndoStep::New, edit);
         self.take_back(now, draft, delta)
     }
 

@@ -83,6 +83,17 @@ pub enum Direction {
     Redo,
 }
 
+/// The step of the history to which an edit belongs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum UndoStep {
+    /// A step that begins with this edit.
+    New,
+    /// The step of the edit before it.
+    Last,
+    /// No step, so that no undo takes the edit back.
+    None,
+}
+
 /// The function of an application that makes a change.
 pub type Edit<'a, T> = &'a mut dyn FnMut(&mut T) -> Result<(), Error>;
 
@@ -174,7 +185,7 @@ pub trait Value: Default {
     fn absorb(known: &mut Self::Delta, delta: Self::Delta) -> Option<Self::Delta>;
 
     /// Makes a change of this page, and returns its delta if anything has changed. `edit` gets the state itself if that
-    /// is edited in place, and otherwise an empty delta to fill in.
+    /// is edited in place, and otherwise an empty delta to fill in. Only a state that is edited in place has a history.
     ///
     /// # Errors
     ///
@@ -182,21 +193,9 @@ pub trait Value: Default {
     fn edit(
         &mut self,
         by: Author,
+        step: UndoStep,
         edit: Edit<'_, Self::State>,
     ) -> Result<Option<Self::Delta>, Error>;
-
-    /// As [`edit`](Self::edit), for a change that joins the undo step before it.
-    ///
-    /// # Errors
-    ///
-    /// The edit has failed or is refused. The state stays as it is.
-    fn amend(
-        &mut self,
-        by: Author,
-        edit: Edit<'_, Self::State>,
-    ) -> Result<Option<Self::Delta>, Error> {
-        self.edit(by, edit)
-    }
 
     /// Undoes or redoes an edit of this page, and returns the delta if there was one.
     ///

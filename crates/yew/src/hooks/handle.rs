@@ -7,19 +7,12 @@ use std::rc::Rc;
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::name::{Name, NameError};
 use seesaw_room::crdt::Shared;
-use seesaw_room::shared::{Direction, Edit, Error, IntoDelta, Shareable, State};
+use seesaw_room::shared::{Direction, Edit, Error, IntoDelta, Shareable, State, UndoStep};
 use yew::prelude::*;
 
 use super::key::RoomKey;
 use super::listeners::{Listeners, use_listener};
 use super::use_provided;
-
-/// The step of the history to which an edit belongs.
-#[derive(Clone, Copy)]
-pub(super) enum UndoStep {
-    New,
-    Last,
-}
 
 /// What a [`RoomHandle`] needs from a page. The trait erases the type of the page's ephemeral messages.
 pub(super) trait Access<T> {
@@ -71,6 +64,18 @@ impl<T: Shared + 'static> RoomHandle<T> {
     /// As for [`edit`](Self::edit), which also says when this panics.
     pub fn amend<R>(&self, edit: impl FnOnce(&mut T) -> R) -> Result<R, Error> {
         self.try_write(UndoStep::Last, |state| Ok(edit(state)))
+    }
+
+    /// As [`edit`](Self::edit), for a change that the page makes on its own, such as a clean-up or a timer's tick.
+    ///
+    /// This edit is no step, so no [undo](Self::undo) takes it back. It does not end the step that
+    /// [`amend`](Self::amend) continues, and what could be redone still can. An undo treats it as a friend's edit.
+    ///
+    /// # Errors
+    ///
+    /// As for [`edit`](Self::edit), which also says when this panics.
+    pub fn edit_without_undo<R>(&self, edit: impl FnOnce(&mut T) -> R) -> Result<R, Error> {
+        self.try_write(UndoStep::None, |state| Ok(edit(state)))
     }
 
     /// As [`edit`](Self::edit), for an edit that can fail. If it does, nothing has changed.

@@ -17,7 +17,7 @@ use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::{Engine, Task};
 use seesaw_room::shared::{
-    EphemeralMessage, Error, Keep, Kept, Origin, Setup, Shared, Store, Value,
+    EphemeralMessage, Error, Keep, Kept, Origin, Setup, Shared, Store, UndoStep, Value,
 };
 use seesaw_room::transport::Incoming;
 use seesaw_room::{Application, Command, Connection, Ending, Event, Input};
@@ -25,7 +25,7 @@ use yew::Callback;
 
 use self::storage::Storage;
 use super::first_content::FirstContent;
-use super::handle::{Access, UndoStep};
+use super::handle::Access;
 use super::kept::{self, StoreAdapter, StoreEvent};
 use super::key::RoomKey;
 use super::listeners::Listeners;

@@ -41,7 +41,7 @@ pub(in crate::document) struct Record {
 
 impl Record {
     /// Records the change that has made `tree`.
-    pub(in crate::document) fn new(mut diff: Diff, intent: Intent, tree: &Tree) -> Self {
+    pub(super) fn new(mut diff: Diff, intent: Intent, tree: &Tree) -> Self {
         let spared = Spared::new(&diff, tree);
         // Others may come to rely on an archive, so no undo removes it on its own.
         diff.added.retain(|node| node.form != Form::Archive || node.is_copy());
@@ -77,21 +77,21 @@ impl Record {
     }
 
     /// The size limit for reverting this record, where edits have `limit`.
-    pub(in crate::document) fn limit(&self, limit: usize) -> usize {
+    pub(super) fn limit(&self, limit: usize) -> usize {
         self.restored.as_ref().map_or(limit, |restored| restored.limit.max(limit))
     }
 
     /// The record of the change that has reverted this one.
-    pub(super) fn into_inverse(self, diff: Diff, tree: &Tree) -> Self {
-        let reverse = |Replacement { old, new }| Replacement { old: new, new: old };
-        let replacements = self.replacements.into_iter().map(reverse).collect();
+    pub(in crate::document) fn inverse(&self, diff: Diff, tree: &Tree) -> Self {
+        let reverse = |&Replacement { old, new }: &Replacement| Replacement { old: new, new: old };
+        let replacements = self.replacements.iter().map(reverse).collect();
         let intent = Intent { replacements, ..Intent::default() };
-        if let Some(restored) = self.restored {
+        if let Some(restored) = &self.restored {
             return Self::of_restore(diff, intent, tree, restored.limit);
         }
         let inverse = Self::new(diff, intent, tree);
         // A redo leaves alone the instances that the edit itself had left alone.
-        Self { spared: self.spared.join(&inverse.spared), ..inverse }
+        Self { spared: self.spared.clone().join(&inverse.spared), ..inverse }
     }
 
     pub(super) fn bytes(&self) -> usize {
@@ -220,13 +220,11 @@ fn kept(added: &[&Node], own: &Dots, tree: &Tree) -> ByDot {
     whole
 }
 
-/// The origins of the added rows and keys below which others have written. A move does not count.
+/// The origins of the added rows and keys below which others have written.
 fn in_use(added: &[&Node], own: &Dots, tree: &Tree) -> Dots {
-    let is_write = |node: &Node| node.label != Kind::Move as u32 && node.form != Form::Archive;
-    let is_foreign = |node: &Node| !own.contains(node.origin) && is_write(node);
     let mut in_use = Dots::default();
     for &node in added {
-        if !tree.children().below(Span::of(node.dot)).any(is_foreign) {
+        if !tree.children().below(Span::of(node.dot)).any(|it| is_foreign_write(it, own)) {
             continue;
         }
         let mut next = Some(node);
@@ -238,4 +236,9 @@ fn in_use(added: &[&Node], own: &Dots, tree: &Tree) -> Dots {
         }
     }
     in_use
+}
+
+/// Whether a node is a write of others that keeps its row in use. A move does not count.
+fn is_foreign_write(node: &Node, own: &Dots) -> bool {
+    !own.contains(node.origin) && node.label != Kind::Move as u32 && node.form != Form::Archive
 }

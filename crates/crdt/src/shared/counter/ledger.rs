@@ -133,7 +133,8 @@ pub(super) fn add(visit: Visit<'_>, writer: &Writer<'_>, amount: i128) {
     let parent = visit.parents[0];
     let is_own =
         |node: &&Node| node.form == Form::Share && !node.is_copy() && node.dot.writer == dot.writer;
-    let share = writer.tree.children().field(parent, visit.label).filter(is_own).last();
+    let own_shares = writer.tree.children().field(parent, visit.label).filter(is_own);
+    let share = own_shares.filter(|share| writer.may_continue(share)).last();
     let mut first = dot.number;
     let mut total = amount;
     if let Some((share, account)) = share.zip(share.and_then(Account::of_share)) {

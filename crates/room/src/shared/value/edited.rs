@@ -15,7 +15,7 @@ use delta_crdt::{Lattice, Shared};
 use seesaw_protocol::kept::ROOM_BYTES;
 use seesaw_protocol::peer::DecodeError;
 
-use super::{Author, Direction, Edit, Value};
+use super::{Author, Direction, Edit, UndoStep, Value};
 use crate::shared::error::Error;
 use crate::shared::{frame, limits};
 
@@ -177,15 +177,19 @@ impl<T: Shared> Value for Edited<T> {
         known.absorb(&delta)
     }
 
-    fn edit(&mut self, author: Author, edit: Edit<'_, T>) -> Result<Option<Tree>, Error> {
+    fn edit(
+        &mut self,
+        author: Author,
+        step: UndoStep,
+        edit: Edit<'_, T>,
+    ) -> Result<Option<Tree>, Error> {
         self.document.set_author(author.member());
-        let ((), delta) = self.document.edit(author.writer, limits::STATE_BYTES, edit)?;
-        Ok(self.finish_edit(author, delta))
-    }
-
-    fn amend(&mut self, author: Author, edit: Edit<'_, T>) -> Result<Option<Tree>, Error> {
-        self.document.set_author(author.member());
-        let ((), delta) = self.document.amend(author.writer, limits::STATE_BYTES, edit)?;
+        let limit = limits::STATE_BYTES;
+        let ((), delta) = match step {
+            UndoStep::New => self.document.edit(author.writer, limit, edit)?,
+            UndoStep::Last => self.document.amend(author.writer, limit, edit)?,
+            UndoStep::None => self.document.edit_without_undo(author.writer, limit, edit)?,
+        };
         Ok(self.finish_edit(author, delta))
     }
 

@@ -7,7 +7,7 @@ use core::hash::Hasher;
 use fnv::FnvHasher;
 use seesaw_protocol::peer::DecodeError;
 
-use super::{Author, Edit, State, Value};
+use super::{Author, Edit, State, UndoStep, Value};
 use crate::shared::error::Error;
 use crate::shared::{frame, limits};
 
@@ -127,7 +127,7 @@ impl<T: State> Value for Plain<T> {
     }
 
     /// Lets `edit` fill in an empty delta, and merges that. Returns the delta if it has changed the state.
-    fn edit(&mut self, _: Author, edit: Edit<'_, T>) -> Result<Option<T>, Error> {
+    fn edit(&mut self, _: Author, _: UndoStep, edit: Edit<'_, T>) -> Result<Option<T>, Error> {
         let mut delta = T::default();
         edit(&mut delta)?;
         let delta_bytes = frame::encode_checked(&delta).ok_or(Error::Encoding)?.len();

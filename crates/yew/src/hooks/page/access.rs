@@ -7,11 +7,13 @@ use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::name::Name;
 use seesaw_protocol::profile::{Colour, Profile};
 use seesaw_room::Ending;
-use seesaw_room::shared::{Direction, Edit, EncodedPresence, EphemeralMessage, Error, Value};
+use seesaw_room::shared::{
+    Direction, Edit, EncodedPresence, EphemeralMessage, Error, UndoStep, Value,
+};
 use yew::AttrValue;
 
 use super::Page;
-use crate::hooks::handle::{Access, UndoStep};
+use crate::hooks::handle::Access;
 use crate::hooks::key::RoomKey;
 use crate::hooks::listeners::Listeners;
 use crate::hooks::messages::MessageAccess;
@@ -66,10 +68,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Pag
         // Move the state out of the session, so that the engine is not borrowed while the application's code runs.
         let mut draft = self.engine.borrow_mut().session_mut().lend();
         self.is_editing.set(true);
-        let delta = match step {
-            UndoStep::New => draft.edit(edit),
-            UndoStep::Last => draft.amend(edit),
-        };
+        let delta = draft.edit(step, edit);
         self.is_editing.set(false);
         self.act(|session| session.take_back(clock::now(), draft, delta))
     }

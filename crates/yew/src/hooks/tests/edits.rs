@@ -132,6 +132,21 @@ async fn an_amendment_joins_the_step_before_it() {
 }
 
 #[wasm_bindgen_test]
+async fn an_edit_without_undo_neither_splits_a_step_nor_goes_with_it() {
+    let (page, _) = enter().await;
+    let room = page.room();
+    let id = room.edit(|list| list.items.push("j".into())).unwrap();
+    room.edit_without_undo(|list| list.items.push("tea".into())).unwrap();
+    room.amend(|list| list.items[id].set("jam".into())).unwrap();
+
+    assert_eq!(room.undo(), Ok(true));
+
+    assert_eq!(page.texts(), ["tea"]);
+    assert!(!room.can_undo());
+    page.unmount().await;
+}
+
+#[wasm_bindgen_test]
 async fn a_callback_reads_the_state_after_the_room_has_ended() {
     let (page, _) = enter().await;
     let room = page.room();

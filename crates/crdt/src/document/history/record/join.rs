@@ -5,16 +5,41 @@
 //! larger than that of one move.
 
 use alloc::vec::Vec;
+use core::iter::successors;
 
-use super::{Record, dots};
+use super::{Record, dots, is_foreign_write};
 use crate::document::{
     chunks::Chunks,
     dots::{Dot, Dots, Span},
     nodes::{ByDot, ByOrigin, ByParent, Node},
+    tree::{Diff, Tree},
     writer::Replacement,
 };
 
 impl Record {
+    /// Whether the later edit, which has made `tree`, has spared all that others had written below
+    /// the rows and keys that this record added.
+    pub(in crate::document::history) fn can_join(&self, later: &Diff, tree: &Tree) -> bool {
+        let own = dots(&self.added);
+        let mut removed = ByDot::new();
+        for node in &later.removed {
+            removed.insert(node.clone());
+        }
+        let find = |dot: Dot| removed.get(dot).or_else(|| tree.nodes().get(dot));
+
+        for node in removed.iter().filter(|node| is_foreign_write(node, &own)) {
+            if removed.get(node.parent).is_some_and(|parent| is_foreign_write(parent, &own)) {
+                // The parent is checked too, and has the same nodes above it.
+                continue;
+            }
+            let mut above = successors(find(node.parent), |it| find(it.parent));
+            if above.any(|it| own.contains(it.origin)) {
+                return false;
+            }
+        }
+        true
+    }
+
     pub(in crate::document::history) fn join(self, later: Self) -> Self {
         let mut copies = ByDot::new();
         for node in later.removed.iter().filter(|node| node.is_copy()) {
