@@ -105,7 +105,7 @@ fn every_new_piece_has_a_format_that_a_released_tab_leaves_alone() {
     assert!(!tab.device.pieces.is_empty());
     for bytes in tab.device.pieces.values() {
         let (_, _, tree): (u8, RoomTime, &[u8]) = frame::decode(bytes).unwrap();
-        assert_eq!(tree[0], 2);
+        assert_eq!(tree[0], 3);
     }
 }
 
