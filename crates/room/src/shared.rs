@@ -10,6 +10,7 @@
 // | --- | --- |
 // | `value.rs` | the state, its encoding and its size |
 // | `time.rs` | the application's time |
+// | `measurement.rs` | what a page knows about that time |
 // | `stamps.rs` | the stamps that order an application's writes |
 // | `keeping.rs` | storing the state on the device and on the server |
 // | `stream.rs` | replicating the state over one link, in parts |
@@ -29,6 +30,7 @@ mod error;
 mod frame;
 mod keeping;
 pub mod limits;
+mod measurement;
 mod pace;
 mod people;
 mod presence;

@@ -5,15 +5,15 @@
 // followed by a zero byte and the text `edited in place`.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::{Channel, DecodeError};
-use seesaw_protocol::time::RoomTime;
+use seesaw_protocol::time::{Instant, RoomTime};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::presence::Update;
-use super::time::agreement::{Announcement, Objection};
+use super::measurement::{Basis, Interval};
 use super::{Error, limits};
 use crate::input::LinkId;
 use crate::outbox::Outbox;
@@ -66,6 +66,42 @@ pub(super) struct Ephemeral<'a> {
     pub(super) sender: PlayerId,
     #[serde(with = "serde_bytes")]
     pub(super) bytes: &'a [u8],
+}
+
+/// A member's new presence value, or the end of its value.
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Update<'a> {
+    pub(super) member: PlayerId,
+    #[serde(borrow, with = "serde_bytes")]
+    pub(super) value: Option<&'a [u8]>,
+}
+
+/// A host's three clocks at one instant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Announcement {
+    pub(super) local: Instant,
+    pub(super) room_time: RoomTime,
+    pub(super) time: RoomTime,
+    pub(super) basis: Basis,
+}
+
+impl Announcement {
+    /// The host's time when the room's clock shows `room_time`.
+    pub(super) fn time_at(self, room_time: RoomTime) -> RoomTime {
+        self.time + room_time.saturating_since(self.room_time)
+            - self.room_time.saturating_since(room_time)
+    }
+}
+
+/// What a guest knows of the time, if that contradicts its host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Objection {
+    /// The host's local time in the announcement that this answers.
+    pub(super) announced_at: Instant,
+    /// At least so much time has passed between that announcement and this objection.
+    pub(super) waited: Duration,
+    pub(super) interval: Interval,
+    pub(super) basis: Basis,
 }
 
 impl<'a> Frame<'a> {

@@ -9,10 +9,9 @@ use alloc::vec::Vec;
 use litemap::LiteMap;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
-use serde::{Deserialize, Serialize};
 
 use super::error::Error;
-use super::frame::{self, Frame};
+use super::frame::{self, Frame, Update};
 use super::pace::{self, Pacer};
 use super::{EphemeralMessage, limits};
 use crate::input::LinkId;
@@ -45,20 +44,6 @@ impl EncodedPresence {
     #[must_use]
     pub fn decode<P: EphemeralMessage>(&self) -> Option<P> {
         frame::decode(&self.0).ok()
-    }
-}
-
-/// A member's new value, or the end of its value.
-#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Update<'a> {
-    pub(super) member: PlayerId,
-    #[serde(borrow, with = "serde_bytes")]
-    pub(super) value: Option<&'a [u8]>,
-}
-
-impl Update<'_> {
-    fn size(&self) -> usize {
-        OVERHEAD_BYTES + self.value.map_or(0, <[u8]>::len)
     }
 }
 
@@ -185,7 +170,7 @@ struct Mirror {
 
 impl Mirror {
     fn receive(&mut self, update: &Update<'_>) -> Result<(), RefusalReason> {
-        self.unacknowledged += update.size();
+        self.unacknowledged += size_of_update(update);
         let Some(value) = update.value else {
             self.received.remove(&update.member);
             return Ok(());
@@ -239,11 +224,15 @@ impl Mirror {
                 self.sent.remove(&member);
             }
             let update = Update { member, value: value.map(|value| &**value) };
-            self.in_flight += update.size();
+            self.in_flight += size_of_update(&update);
             updates.push(update);
         }
         let is_complete = updates.len() == due.len();
         Frame::Presence(updates).send(link, out);
         is_complete
     }
+}
+
+fn size_of_update(update: &Update<'_>) -> usize {
+    OVERHEAD_BYTES + update.value.map_or(0, <[u8]>::len)
 }

@@ -10,9 +10,9 @@ use core::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use core::time::Duration;
 
 use seesaw_protocol::time::{Instant, Offset, RoomTime};
-use serde::{Deserialize, Serialize};
 
 use super::limits::{CLOCK_ROUNDING, DRIFT_DIVISOR, MAX_CLOCK_PAUSE};
+use super::measurement::{Basis, Interval};
 use crate::limits::LATEST_TIME;
 
 /// A server's answer to a request for its time.
@@ -24,24 +24,6 @@ pub struct ServerTime {
     pub time: Duration,
     /// How much later the server's time may have been, such as a second for a `Date` header.
     pub precision: Duration,
-}
-
-/// What a page's time rests on, from the worst to the best.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(super) enum Basis {
-    /// The wall clock of a device.
-    Device,
-    /// A wall clock, corrected by what an earlier page has measured. Its user may have set it since.
-    Remembered,
-    /// A measurement of the server's time.
-    Measured,
-}
-
-/// The times between which the true time lies.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Interval {
-    earliest: RoomTime,
-    latest: RoomTime,
 }
 
 #[derive(Debug)]
@@ -140,26 +122,6 @@ impl Time {
 
     fn set(&mut self, now: Instant, time: RoomTime) {
         self.offset = Offset::between(now, time.min(LATEST_TIME));
-    }
-}
-
-impl Interval {
-    fn contains(self, time: RoomTime) -> bool {
-        (self.earliest..=self.latest).contains(&time)
-    }
-
-    fn middle(self) -> RoomTime {
-        RoomTime::from_micros(self.earliest.as_micros().midpoint(self.latest.as_micros()))
-    }
-
-    fn widened(self, margin: Duration) -> Self {
-        Self { earliest: self.earliest - margin, latest: self.latest + margin }
-    }
-
-    fn intersection(self, other: Self) -> Option<Self> {
-        let earliest = self.earliest.max(other.earliest);
-        let latest = self.latest.min(other.latest);
-        (earliest <= latest).then_some(Self { earliest, latest })
     }
 }
 

@@ -3,8 +3,8 @@
 use seesaw_protocol::limits::PLAYERS;
 
 use super::*;
+use crate::shared::frame::Update;
 use crate::shared::limits::PRESENCE_WINDOW_BYTES;
-use crate::shared::presence::Update;
 
 fn offer(member: u64, value: &[u8]) -> Frame<'_> {
     Frame::Presence(vec![Update { member: player(member), value: Some(value) }])

@@ -4,38 +4,16 @@
 //! pings. The guest follows, unless it knows better. Then it objects with what it knows, and the host takes that in as far
 //! as its own measurements allow.
 
-use core::time::Duration;
+use seesaw_protocol::time::Instant;
 
-use seesaw_protocol::time::{Instant, RoomTime};
-use serde::{Deserialize, Serialize};
-
-use super::{Basis, Interval, Time};
+use super::Time;
 use crate::input::LinkId;
 use crate::outbox::Outbox;
 use crate::role::Relation;
 use crate::room::View;
-use crate::shared::frame::Frame;
+use crate::shared::frame::{Announcement, Frame, Objection};
 use crate::shared::limits::{DRIFT_DIVISOR, MAX_UNANNOUNCED_CLOCK_JUMP, OBJECTION_INTERVAL};
-
-/// A host's three clocks at one instant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::shared) struct Announcement {
-    local: Instant,
-    room_time: RoomTime,
-    time: RoomTime,
-    basis: Basis,
-}
-
-/// What a guest knows of the time, if that contradicts its host.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(in crate::shared) struct Objection {
-    /// The host's local time in the announcement that this answers.
-    announced_at: Instant,
-    /// At least so much time has passed between that announcement and this objection.
-    waited: Duration,
-    interval: Interval,
-    basis: Basis,
-}
+use crate::shared::measurement::{Basis, Interval};
 
 /// What the two pages of one link have told each other.
 #[derive(Debug, Default)]
@@ -44,14 +22,6 @@ pub(in crate::shared) struct Agreement {
     /// The peer's last announcement, and when it arrived.
     received: Option<(Announcement, Instant)>,
     next_objection_at: Instant,
-}
-
-impl Announcement {
-    /// The host's time when the room's clock shows `room_time`.
-    fn time_at(self, room_time: RoomTime) -> RoomTime {
-        self.time + room_time.saturating_since(self.room_time)
-            - self.room_time.saturating_since(room_time)
-    }
 }
 
 impl Agreement {
