@@ -24,7 +24,8 @@ pub const CODE_PREFIX: &str = "seesaw-code-";
 /// whether this one is right or wrong. It then closes the socket.
 pub const TOO_MANY_CODES: &str = "Too many codes were tried from this address";
 
-/// The header in which our server's response to `/{key}/id` names its time, in milliseconds since 1970.
+/// The header in which our server names its time, in milliseconds since 1970. The responses to `/{key}/id` and those of
+/// the [store of rooms](crate::kept::ROUTE) have it.
 pub const TIME_HEADER: &str = "seesaw-time";
 
 /// A message's kind.

@@ -13,6 +13,7 @@
 // | `measurement.rs` | what a page knows about that time |
 // | `stamps.rs` | the stamps that order an application's writes |
 // | `keeping.rs` | storing the state on the device and on the server |
+// | `loading.rs` | whether the page has the state and the time yet |
 // | `stream.rs` | replicating the state over one link, in parts |
 // | `directory.rs` | the `RoomState`, and which members it forgets |
 // | `roster.rs` | replicating the `RoomState` over one link |
@@ -30,6 +31,7 @@ mod error;
 mod frame;
 mod keeping;
 pub mod limits;
+mod loading;
 mod measurement;
 mod pace;
 mod people;
@@ -71,6 +73,7 @@ use keeping::Keeping;
 pub use keeping::Kept;
 #[doc(hidden)]
 pub use keeping::{Keep, Store, StoreRequest, Upload};
+use loading::Loading;
 use people::People;
 #[doc(hidden)]
 pub use presence::EncodedPresence;
@@ -119,6 +122,7 @@ pub struct Shared<T, M = (), V = Plain<T>> {
     time: Time,
     stamps: Stamps,
     keeping: Keeping<T>,
+    loading: Loading,
     errors: ErrorQueue,
     links: LiteMap<LinkId, LinkReplication<T>>,
     /// The messages that have arrived, with their senders: at most [`limits::INBOX`].
@@ -361,6 +365,11 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             link.stream.open(id, &mut self.value, &view, out);
         }
         self.flush_rosters(room);
+
+        let role = room.role();
+        if role.is_host() || role.host_link().is_some_and(|host| self.has_state_of(host)) {
+            self.loading.record_hosts_state();
+        }
 
         let (view, out) = room.split();
         if self.is_unsaved {

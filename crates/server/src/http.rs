@@ -11,5 +11,6 @@ pub(crate) mod public_url;
 pub(crate) mod query;
 pub(crate) mod refusal;
 pub(crate) mod streamed;
+pub(crate) mod time;
 pub(crate) mod upgrade;
 pub(crate) mod websocket;

@@ -144,6 +144,20 @@ impl<D: State> Keeping<D> {
         self.clients.iter().all(|(_, client)| client.best_outcome >= Outcome::Answered)
     }
 
+    /// As [`have_all_answered`](Self::have_all_answered), for one store. `true` if the room does not use that store.
+    pub(super) fn has_answered(&self, store: Store) -> bool {
+        self.clients
+            .iter()
+            .all(|(other, client)| *other != store || client.best_outcome >= Outcome::Answered)
+    }
+
+    /// Whether the page has read the pieces of `store`. `false` if the room does not use that store.
+    pub(super) fn has_read(&self, store: Store) -> bool {
+        self.clients
+            .iter()
+            .any(|(other, client)| *other == store && client.best_outcome == Outcome::Read)
+    }
+
     /// Whether the device's store can be relied on to hold the state, so that the saved session can omit the state.
     pub(super) fn is_on_device(&self) -> bool {
         !self.clients.is_empty()

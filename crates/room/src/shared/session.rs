@@ -287,6 +287,11 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         self.act(now, |shared, _| shared.time.measure(now, answer));
     }
 
+    /// Records that the shell's request for the time has ended, with or without an answer.
+    pub const fn handle_end_of_time_request(&mut self) {
+        self.shared_mut().loading.record_end_of_time_request();
+    }
+
     /// How far the measured time is ahead of the wall clock, for [`Setup::time_offset_ms`](super::Setup::time_offset_ms).
     #[must_use]
     pub fn time_offset_ms(&self) -> Option<i64> {
@@ -353,6 +358,19 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     pub fn is_loading(&self) -> bool {
         self.application().keeping.awaits_first_response(Store::Device)
             && self.room().ending().is_none()
+    }
+
+    /// Whether the page has the room's state and the time, as far as anybody can supply them. Once true, it stays so.
+    #[must_use]
+    pub fn has_loaded(&self) -> bool {
+        let Shared { loading, keeping, .. } = self.application();
+        loading.has_ended(keeping)
+    }
+
+    /// Records that the device's store has failed for a lasting reason, so that the page can load without it. The failed
+    /// request still needs its [`handle_response`](Self::handle_response).
+    pub const fn handle_device_refusal(&mut self) {
+        self.shared_mut().loading.record_device_refusal();
     }
 
     /// The next request for a store. The shell calls this whenever it has polled the outputs.

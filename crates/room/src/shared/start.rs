@@ -15,6 +15,7 @@ use seesaw_protocol::time::{Instant, RoomTime};
 use super::directory::Directory;
 use super::error::{Error, ErrorQueue};
 use super::keeping::{Keep, Keeping};
+use super::loading::Loading;
 use super::people::People;
 use super::presence::Presence;
 use super::stamps::Stamps;
@@ -194,6 +195,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             time: Time::new(now, setup.now_ms, setup.time_offset_ms),
             stamps: Stamps::default(),
             keeping: Keeping::new::<V>(setup.keep.clone(), &config.secret, now),
+            loading: Loading::default(),
             errors: ErrorQueue::default(),
             links: LiteMap::new(),
             inbox: VecDeque::new(),

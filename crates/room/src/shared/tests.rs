@@ -3,6 +3,7 @@
 mod backups;
 mod keeping;
 mod links;
+mod loading;
 mod people;
 mod pieces;
 mod presence;

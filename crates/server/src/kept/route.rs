@@ -17,6 +17,7 @@ use tokio::time::timeout;
 use super::StoreHandle;
 use super::memory::Reservation;
 use super::rules::RoomRequest;
+use crate::http::time::time_header;
 
 /// How long a client may pause while it sends a body. The connection's lifetime bounds the whole body.
 const PAUSE_TIMEOUT: Duration = Duration::from_secs(20);
@@ -131,5 +132,6 @@ fn send(bytes: Bytes) -> HttpResponse {
     let body = Body::from_stream(stream::iter((0..length).step_by(SLICE_BYTES).map(slice)));
     let headers =
         [(header::CONTENT_TYPE, "application/octet-stream"), (header::CACHE_CONTROL, "no-store")];
-    (headers, [(header::CONTENT_LENGTH, length)], body).into_response()
+    // With the time, a newcomer never sees the room's deadlines by its device's clock.
+    (headers, [time_header()], [(header::CONTENT_LENGTH, length)], body).into_response()
 }

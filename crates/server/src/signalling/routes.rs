@@ -2,7 +2,7 @@
 //! them.
 
 use std::sync::Arc;
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
 use axum::extract::{Path, RawQuery, Request, State};
 use axum::http::{StatusCode, header};
@@ -10,11 +10,11 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use axum::{Extension, Router};
 use broker::{ConnectParams, Source};
-use seesaw_protocol::signalling::TIME_HEADER;
 use tokio_util::task::TaskTracker;
 use uuid::Uuid;
 
 use super::socket;
+use crate::http::time::time_header;
 use crate::http::query::parameter;
 use crate::http::refusal::Reason;
 use crate::http::upgrade;
@@ -94,8 +94,7 @@ fn connect_params(query: &str) -> ConnectParams {
 
 /// A random, unused id. `PeerJS` requests one for users who did not choose an id. A room's page reads the time here.
 async fn new_id(Path(_key): Path<String>) -> impl IntoResponse {
-    let time_ms = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_millis().to_string();
-    ([(header::CACHE_CONTROL, "no-store")], [(TIME_HEADER, time_ms)], Uuid::new_v4().to_string())
+    ([(header::CACHE_CONTROL, "no-store")], [time_header()], Uuid::new_v4().to_string())
 }
 
 /// The registered ids as a JSON list, if the configuration allows it.

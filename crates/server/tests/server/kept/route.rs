@@ -44,6 +44,21 @@ async fn pages_of_allowed_origins_use_the_route_below_the_base_path() {
 }
 
 #[tokio::test]
+async fn a_response_names_the_time_in_a_header_that_pages_of_other_origins_may_read() {
+    let folder = Folder::new();
+    let node = folder.start(&[]).await;
+    let now_ms = || std::time::UNIX_EPOCH.elapsed().unwrap().as_millis();
+    let read = Request::default().encode(&[1; 32]);
+
+    let before = now_ms();
+    let response = post(node.address, ROUTE, &[("Origin", "https://a.example")], &read).await;
+
+    let time_ms = response.header("seesaw-time").unwrap().parse().unwrap();
+    assert!((before..=now_ms()).contains(&time_ms));
+    assert!(response.header("access-control-expose-headers").unwrap().contains("seesaw-time"));
+}
+
+#[tokio::test]
 async fn a_bad_request_gets_its_status_and_stores_nothing() {
     let folder = Folder::new();
     let node = folder.start(&[]).await;
