@@ -6,7 +6,8 @@ mod nulls;
 use alloc::vec::Vec;
 
 use cbor4ii::core::{
-    dec::{Read, Reference},
+    Value,
+    dec::{Decode, Read, Reference},
     utils::SliceReader,
 };
 use serde::{Serialize, de::DeserializeOwned};
@@ -48,8 +49,32 @@ fn encode_if<T: Serialize + DeserializeOwned>(
 pub(super) fn is_whole<T: Serialize + DeserializeOwned>(value: &T, node: &Node) -> bool {
     // This ignores the order of the bytes, because equal hash maps list their entries differently.
     let checksum = |bytes: &[u8]| bytes.iter().map(|&it| (u64::from(it) + 1).pow(2)).sum::<u64>();
-    node.form == Form::Legacy
-        || encode(value).is_some_and(|it| checksum(&it) == checksum(&node.value))
+    if node.form == Form::Legacy {
+        return true;
+    }
+    let Some(encoded) = encode(value) else { return false };
+    if checksum(&encoded) == checksum(&node.value) {
+        return true;
+    }
+
+    // The value may only have gained fields with defaults.
+    let parse = |bytes: &[u8]| Value::decode(&mut SliceReader::new(bytes)).ok();
+    let (Some(shown), Some(stored)) = (parse(&encoded), parse(&node.value)) else { return false };
+    includes(&shown, &stored)
+}
+
+/// Whether `whole` has all of `part`, and at most some further fields at any depth.
+fn includes(whole: &Value, part: &Value) -> bool {
+    match (whole, part) {
+        (Value::Map(whole), Value::Map(part)) => part.iter().all(|(key, part)| {
+            whole.iter().any(|(other, whole)| includes(other, key) && includes(whole, part))
+        }),
+        (Value::Array(whole), Value::Array(part)) => {
+            whole.len() == part.len()
+                && whole.iter().zip(part).all(|(whole, part)| includes(whole, part))
+        }
+        _ => whole == part,
+    }
 }
 
 /// An error is the number of bytes that were read. The reader refuses more than 256 levels, so no

@@ -98,6 +98,22 @@ fn an_outdated_page_does_not_drop_a_field_of_a_value() {
 }
 
 #[test]
+fn a_page_with_guards_replaces_a_value_that_lacks_only_its_new_field() {
+    let mut old = Page::<Register<Vec<Task>>>::new(1);
+    old.edit(|it| it.set(vec![Task { text: "tea".into() }]));
+    let mut new = old.fork::<Register<Vec<DatedTask>>>(2);
+    new.document.mark_outdated();
+    let dated = vec![DatedTask { day: 3, text: "tea".into() }];
+
+    new.edit(|it| it.set(dated.clone()));
+
+    assert_eq!(new.state().get(), &dated);
+    let mut old = new.fork::<Register<Vec<Task>>>(3);
+    old.document.mark_outdated();
+    assert_eq!(old.try_edit(NO_LIMIT, |it| it.set(Vec::new())), Err(Error::Outdated));
+}
+
+#[test]
 fn an_outdated_page_does_not_drop_a_field_of_a_value_by_inserting_its_key() {
     let mut new = Page::<Map<u8, Register<DatedTask>>>::new(1);
     new.edit(|map| map.insert(0, DatedTask { day: 3, text: "tea".into() }.into()));
