@@ -288,8 +288,8 @@ impl<T: Shared> Document<T> {
         self.untyped.author = Some(author);
     }
 
-    /// Says that the fields which `T` lacks are those of a later version, and not dropped ones. From
-    /// now on, an edit that could lose them fails with [`Error::Outdated`].
+    /// Says that the fields which `T` lacks may be those of a later version, and not dropped ones.
+    /// From now on, an edit that could lose them fails with [`Error::Outdated`].
     #[doc(hidden)]
     pub fn mark_outdated(&mut self) {
         self.untyped.is_outdated = true;

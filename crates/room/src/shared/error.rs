@@ -35,6 +35,13 @@ pub enum Error {
     /// page goes on, but an edit fails with this error if it could lose a field that this page does not know.
     #[error("there is a newer version of this page, so please reload it")]
     Outdated,
+    /// The edit could lose a field that this page does not know, and the page states no version. So it can't tell whether
+    /// the field was removed from its code, or belongs to newer code. Set the `version` property of `Room`.
+    #[error(
+        "this edit could lose data from another version of this page; the page's author must set the `version` \
+         property of its Room"
+    )]
+    Unversioned,
     /// Stored data does not fit this page's type. It is left as it is, for a page that can read it, so an edit
     /// that would replace it fails with this error.
     #[error("some stored data is from another version of this page, and is not shown")]
@@ -88,7 +95,7 @@ pub(super) struct ErrorQueue {
 impl ErrorQueue {
     /// Queues an error for the shell, unless the error is active already.
     pub(super) fn report(&mut self, error: Error) {
-        if !self.active.contains(&error) {
+        if !self.is_active(error) {
             match error {
                 Error::NotKept(_) | Error::ShortKey => {
                     log::warn!("the room is not saved on the server: {error}");
@@ -102,6 +109,11 @@ impl ErrorQueue {
             self.undelivered.retain(|other| *other != error);
             self.undelivered.push_back(error);
         }
+    }
+
+    /// Whether the error was reported, and its cause still exists.
+    pub(super) fn is_active(&self, error: Error) -> bool {
+        self.active.contains(&error)
     }
 
     /// Marks the errors that match `is_resolved` as resolved, so that they are reported again if they recur.

@@ -332,6 +332,11 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
 
         // The state must come back even if the edit has failed.
         self.shared_mut().value = draft.value;
+        let is_outdated = self.application().errors.is_active(Error::Outdated);
+        if matches!(delta, Err(Error::Outdated)) && !is_outdated {
+            // The page is guarded only because it states no version, so a reload would not help.
+            return Err(Error::Unversioned);
+        }
         if let Some(delta) = delta? {
             self.act(now, |shared, _| shared.propagate(now, &delta, Source::Tab));
         }

@@ -132,6 +132,10 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         let room_id = config.invitation.room;
         let mut shared = Shared::<T, M, V>::new(&config, setup, now);
         shared.value.set_room_hash(room_hash(&config, id, setup));
+        if setup.version == 0 {
+            // Nothing proves that this page is the newest: a cache may have supplied yesterday's code.
+            shared.value.guard_unknown_data();
+        }
 
         let saved_for = config.saved.as_deref().and_then(Saved::room_and_player);
         let has_new_key = saved_for

@@ -214,6 +214,9 @@ pub trait Value: Default {
     /// Clears the history of edits to undo or redo.
     fn clear_history(&mut self) {}
 
+    /// From now on, refuses with [`Error::Outdated`] every edit that could lose data which this type does not know.
+    fn guard_unknown_data(&mut self) {}
+
     /// Names the room, so that a restore can tell the room's own backups from others.
     fn set_room_hash(&mut self, _: [u8; 16]) {}
 

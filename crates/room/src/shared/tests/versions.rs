@@ -1,5 +1,7 @@
 //! Which of two pages with different code is told to reload.
 
+use alloc::string::ToString;
+
 use delta_crdt::{List, Register};
 
 use super::keeping::{HOUR_MS, MemoryStore, Tab, Words};
@@ -90,4 +92,64 @@ fn a_page_that_lacks_a_field_may_rebuild_its_row_only_if_that_page_is_the_newer_
 
         assert_eq!(rebuilt, expected);
     }
+}
+
+/// A tab without a version, which has stored a row with a field that [`Narrow`] lacks.
+fn with_wide_row(number: u8, server: &mut MemoryStore) -> Tab<List<Wide>> {
+    let mut wide = Tab::<List<Wide>>::open_version(0, number, server);
+    let words = || Words::from_iter(["tea".into()]);
+    wide.edit(|rows| _ = rows.push(Wide { words: words(), title: "a".into() }));
+    wide.pass(SECOND, server);
+    wide
+}
+
+fn rebuild(tab: &mut Tab<List<Narrow>>) -> Result<(), Error> {
+    tab.session.edit(tab.now, &mut |rows| {
+        *rows = List::from_iter([Narrow { title: "b".into() }]);
+        Ok(())
+    })
+}
+
+#[test]
+fn yesterdays_code_without_a_version_drops_no_field_although_it_was_loaded_last() {
+    let server = &mut MemoryStore::default();
+    with_wide_row(1, server);
+
+    // The second load finds the stamp of the first, with its own type.
+    for number in [2, 3] {
+        let mut cached = Tab::<List<Narrow>>::open_version(0, number, server);
+        assert_eq!(rebuild(&mut cached), Err(Error::Unversioned));
+        cached.pass(SECOND, server);
+    }
+
+    let today = Tab::<List<Wide>>::open_version(0, 4, server);
+    assert_eq!(today.session.value().iter().map(|(_, row)| row.words.len()).sum::<usize>(), 1);
+    assert!(Error::Unversioned.to_string().contains("`version`"));
+    assert_eq!(rebuild(&mut Tab::open_version(1, 5, server)), Ok(()), "a version is the cure");
+}
+
+#[test]
+fn a_page_without_a_version_that_was_loaded_first_is_still_asked_to_reload() {
+    let server = &mut MemoryStore::default();
+    let mut narrow = Tab::<List<Narrow>>::open_version(0, 1, server);
+    narrow.session.set_wall_clock(narrow.now, 2 * HOUR_MS);
+    with_wide_row(2, server);
+    narrow.pass(IDLE_INTERVAL + SECOND, server);
+
+    assert_eq!(rebuild(&mut narrow), Err(Error::Outdated));
+}
+
+#[test]
+fn a_page_without_a_version_may_rebuild_the_rows_that_it_knows_whole() {
+    let server = &mut MemoryStore::default();
+    let mut narrow = Tab::<List<Narrow>>::open_version(0, 1, server);
+    for _ in 0..2 {
+        assert_eq!(rebuild(&mut narrow), Ok(()));
+    }
+    narrow.pass(SECOND, server);
+
+    let mut wide = Tab::<List<Wide>>::open_version(0, 2, server);
+    wide.edit(|rows| *rows = List::from_iter([Wide { words: Words::default(), title: "c".into() }]));
+
+    assert_eq!(wide.errors(), []);
 }

@@ -3,7 +3,8 @@
 //! Pages with different versions of the type can share a room, because each carries along the fields that it does not
 //! know. The fields don't show which version is newer, since a field may have been added or removed. So the state holds
 //! the [`VersionStamp`] of the newest page. That is the page with the highest version number. Among equal numbers it is
-//! the page that was loaded last, because a page usually gets the newest code when it is loaded.
+//! the page that was loaded last, because a page usually gets the newest code when it is loaded. That
+//! is only a guess, so it decides who is asked to reload, but a page without a version number never drops a field by it.
 
 use alloc::borrow::Cow;
 use alloc::sync::Arc;
@@ -193,6 +194,10 @@ impl<T: Shared> Value for Edited<T> {
         Ok(self.finish_edit(author, delta))
     }
 
+    fn guard_unknown_data(&mut self) {
+        self.document.mark_outdated();
+    }
+
     fn set_room_hash(&mut self, hash: [u8; 16]) {
         self.document.set_id(hash);
     }
@@ -258,7 +263,7 @@ impl<T: Shared> Value for Edited<T> {
         };
 
         if is_outdated {
-            self.document.mark_outdated();
+            self.guard_unknown_data();
             report(Error::Outdated);
             return None;
         }
