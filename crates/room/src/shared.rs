@@ -18,7 +18,7 @@
 // | `directory.rs` | the `RoomState`, and which members it forgets |
 // | `roster.rs` | replicating the `RoomState` over one link |
 // | `ephemeral.rs` | the ephemeral messages that wait for one link |
-// | `presence.rs` | the value that each member shows while it is connected |
+// | `presence.rs` | the values that each member shows while it is connected |
 // | `people.rs` | which members are tabs of one person |
 // | `pace.rs` | how often one link may carry a frame |
 // | `frame.rs` | the wire format |
@@ -76,7 +76,7 @@ pub use keeping::{Keep, Store, StoreRequest, Upload};
 use loading::Loading;
 use people::People;
 #[doc(hidden)]
-pub use presence::EncodedPresence;
+pub use presence::{EncodedPresence, PresenceKey};
 use presence::Presence;
 use roster::Roster;
 #[doc(hidden)]

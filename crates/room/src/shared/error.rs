@@ -15,9 +15,14 @@ pub enum Error {
     /// The state would grow beyond [`STATE_BYTES`](limits::STATE_BYTES).
     #[error("the shared state would be larger than {} bytes", limits::STATE_BYTES)]
     StateTooLarge,
-    /// The ephemeral message or the presence value is longer than [`MESSAGE_BYTES`](limits::MESSAGE_BYTES).
+    /// The ephemeral message is longer than [`MESSAGE_BYTES`](limits::MESSAGE_BYTES), or the member's presence values are
+    /// so together.
     #[error("the message or presence value is longer than {} bytes", limits::MESSAGE_BYTES)]
     MessageTooLarge,
+    /// Two types of presence look alike to serde, such as `Vec<u8>` and `BTreeSet<u8>`. The type that was used later has
+    /// no values until you wrap it in a struct with a name of its own.
+    #[error("two types of presence look alike; wrap one of them in a struct with a name of its own")]
+    AmbiguousPresence,
     /// Other pages could not decode the value, or would get another one. In a register that happens to `Some(None)`.
     /// [`State`](super::State) lists the causes in a lattice or an ephemeral message.
     #[error("the value does not survive its encoding")]

@@ -9,8 +9,11 @@ pub const STATE_BYTES: usize = 1 << 20;
 /// were each allowed can be too large together.
 pub const MERGED_BYTES: usize = 4 * STATE_BYTES;
 
-/// The size of one ephemeral message, or of one presence value.
+/// The size of one ephemeral message, or of a member's presence values together.
 pub const MESSAGE_BYTES: usize = 1 << 10;
+
+/// The size of a member's presence values with their keys and lengths, which take up to 4 bytes each.
+pub(super) const PRESENCE_BYTES: usize = MESSAGE_BYTES + 4;
 
 /// How many ephemeral messages of one sender wait for one link. A further one replaces the oldest.
 pub const WAITING_MESSAGES: usize = 4;

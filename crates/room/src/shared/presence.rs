@@ -2,6 +2,11 @@
 //!
 //! A page keeps a mirror of what each peer offers. A guest offers its host its own value, and a host offers its guests
 //! the values of all. What a page shows is computed from these mirrors and its role, so a value ends with its link.
+//!
+//! Here, a member's value is opaque. It holds the member's [`values`] of all types.
+
+mod key;
+mod values;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -11,14 +16,16 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
 
 use super::error::Error;
-use super::frame::{self, Frame, Update};
+use super::frame::{Frame, Update};
+use super::limits;
 use super::pace::{self, Pacer};
-use super::{EphemeralMessage, limits};
 use crate::input::LinkId;
 use crate::outbox::Outbox;
 use crate::output::RefusalReason;
 use crate::role::Relation;
 use crate::room::View;
+pub use key::PresenceKey;
+pub use values::EncodedPresence;
 
 /// An upper bound of the bytes that a frame needs for an update besides its value.
 const OVERHEAD_BYTES: usize = 16;
@@ -26,31 +33,10 @@ const OVERHEAD_BYTES: usize = 16;
 /// The encoded value of each member that has one.
 type Values = LiteMap<PlayerId, Arc<[u8]>>;
 
-/// The value of one member. The session carries it without knowing its type.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct EncodedPresence(Arc<[u8]>);
-
-impl EncodedPresence {
-    /// Encodes a value.
-    ///
-    /// # Errors
-    ///
-    /// The value is too large or can't be encoded.
-    pub fn new<P: EphemeralMessage>(value: &P) -> Result<Self, Error> {
-        Ok(Self(frame::encode_message(value)?.into()))
-    }
-
-    /// Returns `None` if the value is not a `P`.
-    #[must_use]
-    pub fn decode<P: EphemeralMessage>(&self) -> Option<P> {
-        frame::decode(&self.0).ok()
-    }
-}
-
 /// The values of this page and of the other members.
 #[derive(Debug, Default)]
 pub(super) struct Presence {
-    own: Option<Arc<[u8]>>,
+    own: Option<EncodedPresence>,
     shown: Values,
     /// How often `shown` has changed.
     version: u64,
@@ -58,8 +44,14 @@ pub(super) struct Presence {
 }
 
 impl Presence {
-    pub(super) fn set_own(&mut self, value: EncodedPresence) {
-        self.own = Some(value.0);
+    /// Replaces this page's value of one type. Fails, and changes nothing, if all its values are too large together.
+    pub(super) fn set_own(&mut self, value: EncodedPresence) -> Result<(), Error> {
+        let all = match &self.own {
+            Some(earlier) => value.added_to(earlier)?,
+            None => value,
+        };
+        self.own = Some(all);
+        Ok(())
     }
 
     pub(super) fn of(&self, member: PlayerId) -> Option<EncodedPresence> {
@@ -146,7 +138,7 @@ impl Presence {
             }
         }
         if let Some(own) = &self.own {
-            values.insert(me, Arc::clone(own));
+            values.insert(me, Arc::clone(&own.0));
         }
         values
     }
@@ -176,7 +168,7 @@ impl Mirror {
             return Ok(());
         };
         let is_full = self.received.len() >= PLAYERS && !self.received.contains_key(&update.member);
-        if is_full || value.len() > limits::MESSAGE_BYTES {
+        if is_full || value.len() > limits::PRESENCE_BYTES {
             return Err(RefusalReason::Flood);
         }
         self.received.insert(update.member, value.into());

@@ -216,16 +216,16 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         self.shared_mut().value.clear_history();
     }
 
-    /// Sets the value that this member shows to the others.
+    /// Sets the value of one type that this member shows to the others.
     ///
     /// # Errors
     ///
-    /// The session is over.
+    /// The member's values would be too large together, or the session is over.
     pub fn set_presence(&mut self, now: Instant, value: EncodedPresence) -> Result<(), Error> {
-        self.act(now, |shared, _| shared.presence.set_own(value)).ok_or(Error::Ended)
+        self.act(now, |shared, _| shared.presence.set_own(value)).ok_or(Error::Ended)?
     }
 
-    /// The value that a connected member shows.
+    /// The values that a connected member shows.
     #[must_use]
     pub fn presence_of(&self, member: PlayerId) -> Option<EncodedPresence> {
         self.application().presence.of(member)
