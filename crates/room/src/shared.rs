@@ -75,9 +75,9 @@ pub use keeping::Kept;
 pub use keeping::{Keep, Store, StoreRequest, Upload};
 use loading::Loading;
 use people::People;
+use presence::Presence;
 #[doc(hidden)]
 pub use presence::{EncodedPresence, PresenceKey};
-use presence::Presence;
 use roster::Roster;
 #[doc(hidden)]
 pub use session::Draft;

@@ -21,7 +21,9 @@ pub enum Error {
     MessageTooLarge,
     /// Two types of presence look alike to serde, such as `Vec<u8>` and `BTreeSet<u8>`. The type that was used later has
     /// no values until you wrap it in a struct with a name of its own.
-    #[error("two types of presence look alike; wrap one of them in a struct with a name of its own")]
+    #[error(
+        "two types of presence look alike; wrap one of them in a struct with a name of its own"
+    )]
     AmbiguousPresence,
     /// Other pages could not decode the value, or would get another one. In a register that happens to `Some(None)`.
     /// [`State`](super::State) lists the causes in a lattice or an ephemeral message.

@@ -14,9 +14,9 @@ use tokio_util::task::TaskTracker;
 use uuid::Uuid;
 
 use super::socket;
-use crate::http::time::time_header;
 use crate::http::query::parameter;
 use crate::http::refusal::Reason;
+use crate::http::time::time_header;
 use crate::http::upgrade;
 use crate::net::client_stream::Stream;
 use crate::signalling::realm::Realm;
