@@ -32,7 +32,9 @@ pub use first_content::FirstContent;
 pub use handle::{RoomHandle, use_room, use_selector};
 pub use kept::{forget_room, kept_rooms};
 pub use key::RoomKey;
-pub use members::{Member, use_connection, use_kept, use_members, use_origin, use_people};
+pub use members::{
+    Member, use_connection, use_kept, use_loaded, use_members, use_origin, use_people,
+};
 pub use messages::use_messages;
 pub use presence::use_presence;
 pub use provider::{Room, RoomProps};

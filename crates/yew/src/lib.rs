@@ -35,6 +35,7 @@
 //! | [`use_room`] | a handle that reads and edits the state, and undoes edits |
 //! | [`use_selector`] | a value that is computed from the state |
 //! | [`use_kept`] | whether the changes are on this device, or on the server too |
+//! | [`use_loaded`] | whether this page has the stored room and the server's time yet |
 //! | [`use_origin`] | whether this page has created the room, or has found nobody in it |
 //! | [`use_people`], [`use_members`] | who is connected: each person, or each tab |
 //! | [`use_connection`] | whether this page is connected, or why not |
@@ -54,8 +55,8 @@ pub mod shell;
 #[cfg(feature = "hooks")]
 pub use hooks::{
     FirstContent, Member, Room, RoomHandle, RoomKey, RoomProps, forget_room, kept_rooms,
-    use_connection, use_kept, use_members, use_messages, use_origin, use_people, use_presence,
-    use_room, use_selector,
+    use_connection, use_kept, use_loaded, use_members, use_messages, use_origin, use_people,
+    use_presence, use_room, use_selector,
 };
 pub use seesaw_protocol::id::{ParseIdError, PlayerId, Replica};
 pub use seesaw_protocol::kept::Refusal;

@@ -157,7 +157,7 @@ impl<T: Shared + 'static> RoomHandle<T> {
     ///
     /// A backup of this room is merged first, as if a friend had sent it. So an undo keeps the backup's changes that
     /// this page had not received, and later changes that this page has not received win over the backup. To roll a
-    /// room back, restore while connected.
+    /// room back, wait until the page has [loaded](super::use_loaded), and restore while connected.
     ///
     /// # Errors
     ///
@@ -202,6 +202,7 @@ impl<T> RoomHandle<T> {
     ///
     /// A page measures that time whenever it reaches the server, and remembers how far its device is off. Until its first
     /// measurement, it takes its host's time, or alone its device's. Readings go back only when a wrong clock is corrected.
+    /// So wait until the page has [loaded](super::use_loaded) before you change the state because a deadline has passed.
     #[must_use]
     pub fn now(&self) -> Duration {
         self.0.now()

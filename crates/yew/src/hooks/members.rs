@@ -96,6 +96,30 @@ pub fn use_connection() -> Connection {
     use_provided::<Connection, Connection>()
 }
 
+/// The context of [`use_loaded`]. A plain `bool` would hide the application's own context of that type.
+#[derive(Clone, PartialEq)]
+pub(super) struct Loaded(pub(super) bool);
+
+/// Whether this page has loaded the room. Wait for this before you [restore](super::RoomHandle::restore) a backup, or act
+/// on a [deadline](super::RoomHandle::now). The component renders again when it becomes `true`, and it then stays so.
+///
+/// A page has loaded when all of this has happened:
+///
+/// - Each store of the room has been read, or has refused for a lasting reason.
+/// - If the server does not keep the room, the page has its host's state, or is the host.
+/// - The request for the server's time has ended.
+///
+/// A page that opens offline has not loaded. It still shows its stored room, and can edit it.
+///
+/// # Panics
+///
+/// If there is no [`Room`](super::Room) above the component.
+#[hook]
+#[doc(alias = "use_synced")]
+pub fn use_loaded() -> bool {
+    use_provided::<Loaded, Loaded>().0
+}
+
 /// Which store has all that this page shows, in a room that is [kept](super::RoomProps::keep). The component renders
 /// again when that changes.
 ///

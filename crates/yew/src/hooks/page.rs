@@ -17,7 +17,7 @@ use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::{Engine, Task};
 use seesaw_room::shared::{
-    EphemeralMessage, Error, Keep, Kept, Origin, Setup, Shared, Store, UndoStep, Value,
+    EphemeralMessage, Error, Keep, Kept, Origin, ServerTime, Setup, Shared, Store, UndoStep, Value,
 };
 use seesaw_room::transport::Incoming;
 use seesaw_room::{Application, Command, Connection, Ending, Event, Input};
@@ -59,7 +59,8 @@ pub(super) struct Status {
     pub(super) kept: Kept,
     pub(super) origin: Origin,
     /// Whether the kept state is still being read from the device.
-    pub(super) is_loading: bool,
+    pub(super) awaits_device: bool,
+    pub(super) has_loaded: bool,
 }
 
 /// How a page calls its provider, at most once a frame.
@@ -136,6 +137,7 @@ pub(super) struct Page<V: Value, M> {
     shown_status: RefCell<Option<Status>>,
     /// Whether the server's socket was working after the last input.
     is_server_reachable: Cell<bool>,
+    has_asked_for_time: Cell<bool>,
     /// When the other rooms may be uploaded again. `None` while an upload is under way.
     next_upload_at: Cell<Option<Instant>>,
     warnings: Warnings,
@@ -211,6 +213,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             shown_version: Cell::default(),
             shown_status: RefCell::default(),
             is_server_reachable: Cell::new(false),
+            has_asked_for_time: Cell::new(false),
             next_upload_at: Cell::new(Some(clock::now())),
             warnings,
             state_listeners: Listeners::default(),
@@ -253,7 +256,8 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             connection,
             kept: session.kept(),
             origin,
-            is_loading: session.is_loading(),
+            awaits_device: session.is_loading(),
+            has_loaded: session.has_loaded(),
         }
     }
 
@@ -298,16 +302,28 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
                 {
                     self.upload_other_rooms();
                 }
+                if store == Store::Server && response.is_some() && !self.has_asked_for_time.get() {
+                    // The socket is not open yet, and on some networks it never opens.
+                    self.measure_time();
+                }
                 self.act(|session| {
                     self.update_wall_clock(session);
                     session.handle_response(clock::now(), store, response);
                 });
                 // The provider renders nothing while the kept state is loading. This response may have ended the
                 // loading, so publish the status without waiting for a frame.
-                if self.shown_status.borrow().as_ref().is_none_or(|shown| shown.is_loading) {
+                if self.shown_status.borrow().as_ref().is_none_or(|shown| shown.awaits_device) {
                     self.publish_status();
                 }
             }
+            StoreEvent::Time(answer) => {
+                // Later measurements are left to `measure_time`, whose requests are quicker and far fewer.
+                let has_measured = self.engine.borrow().session().time_offset_ms().is_some();
+                if !has_measured {
+                    self.handle_server_time(answer);
+                }
+            }
+            StoreEvent::DeviceRefused => self.act(Session::handle_device_refusal),
             StoreEvent::Written => self.act(|session| session.look_at(clock::now(), Store::Device)),
             StoreEvent::Forgotten => {
                 self.key.forbid_creation();
@@ -419,17 +435,25 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     }
 
     fn measure_time(&self) {
-        let on_answer = weak_handler(&self.this, |page, answer| {
-            let offset_ms = page.act(|session| {
-                page.update_wall_clock(session);
-                session.handle_server_time(clock::now(), answer);
-                session.time_offset_ms()
-            });
-            if let Some(offset_ms) = offset_ms {
-                server_time::remember_offset(offset_ms);
-            }
+        self.has_asked_for_time.set(true);
+        let on_answer = weak_handler(&self.this, Self::handle_server_time);
+        let on_end =
+            weak_callback(&self.this, |page| page.act(Session::handle_end_of_time_request));
+        web::spawn(async move {
+            server_time::measure(|answer| on_answer(answer)).await;
+            on_end();
         });
-        web::spawn(server_time::measure(move |answer| on_answer(answer)));
+    }
+
+    fn handle_server_time(&self, answer: ServerTime) {
+        let offset_ms = self.act(|session| {
+            self.update_wall_clock(session);
+            session.handle_server_time(clock::now(), answer);
+            session.time_offset_ms()
+        });
+        if let Some(offset_ms) = offset_ms {
+            server_time::remember_offset(offset_ms);
+        }
     }
 
     fn is_server_reachable(engine: &Engine<Session<V, M>>) -> bool {

@@ -1,11 +1,12 @@
-//! The value that each member shows to the others while it is connected.
+//! The values that each member shows to the others while it is connected.
 
-use core::any::{TypeId, type_name};
-use core::cell::Cell;
+use core::any::TypeId;
+use core::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use seesaw_protocol::id::PlayerId;
-use seesaw_room::shared::{EncodedPresence, EphemeralMessage, Error};
+use seesaw_room::shared::{EncodedPresence, EphemeralMessage, Error, PresenceKey};
 use yew::prelude::*;
 
 use super::listeners::{Listeners, use_listener};
@@ -15,6 +16,7 @@ use super::use_provided;
 /// What [`use_presence`] needs from a page. The trait erases the types of the page's state and messages.
 pub(super) trait PresenceAccess {
     fn presence_of(&self, member: PlayerId) -> Option<EncodedPresence>;
+    /// Sets a value of this page, or reports the error.
     fn set_presence(&self, value: Result<EncodedPresence, Error>);
     fn presence_watchers(&self) -> &Watchers;
 }
@@ -22,14 +24,21 @@ pub(super) trait PresenceAccess {
 /// The components that use the presence of one page.
 #[derive(Default)]
 pub(super) struct Watchers {
-    /// The type of the values, which the first component decides.
-    value_type: Cell<Option<TypeId>>,
+    /// The type that has used each key first.
+    types: RefCell<BTreeMap<PresenceKey, TypeId>>,
     /// The version of the values of which the components were last notified.
     shown_version: Cell<u64>,
     listeners: Listeners<()>,
 }
 
 impl Watchers {
+    /// Reserves the key of `P`. Fails if another type has that key, because each would overwrite the other's value.
+    fn reserve_key<P: EphemeralMessage + 'static>(&self) -> Result<(), Error> {
+        let mut types = self.types.borrow_mut();
+        let owner = *types.entry(PresenceKey::of::<P>()).or_insert(TypeId::of::<P>());
+        if owner == TypeId::of::<P>() { Ok(()) } else { Err(Error::AmbiguousPresence) }
+    }
+
     pub(super) fn have_seen(&self, version: u64) -> bool {
         self.shown_version.get() == version
     }
@@ -55,16 +64,17 @@ impl PartialEq for PresenceContext {
 /// Returns each [member](use_members) that has set a value, with that value, and a callback that sets the value of this
 /// page. The component renders again when a value changes, at most once a frame.
 ///
-/// Each member has one value, such as a pointer's position or "is typing". Newcomers get it, it is not stored, and it
-/// goes when its member leaves or reloads. Others always get the latest value, but may miss earlier ones. To take a
-/// value back, make `P` an `Option`.
+/// Each member has one value of each type, such as a pointer's position or "is typing". For two values of one type, wrap
+/// each in a struct of its own. Newcomers get the values. They are not stored, and they go when their member leaves or
+/// reloads. Others always get the latest value, but may miss earlier ones. To take a value back, make `P` an `Option`.
 ///
-/// A value has the format and the size limit of an [ephemeral message](super::use_messages). A value that is not a `P`
-/// is left out. An error goes to the provider's [`on_error`](super::RoomProps::on_error).
+/// Pages recognise a struct or an enum by its name, and any other type by its parts. A value that is not a `P` is left
+/// out. A value has the format of an [ephemeral message](super::use_messages), and all values of a member share the size
+/// limit of one message. An error goes to the provider's [`on_error`](super::RoomProps::on_error).
 ///
 /// # Panics
 ///
-/// If there is no [`Room`](super::Room) above the component, or if another component of that room uses another `P`.
+/// If there is no [`Room`](super::Room) above the component.
 #[hook]
 pub fn use_presence<P>() -> (Vec<(Member, P)>, Callback<P>)
 where
@@ -72,23 +82,24 @@ where
 {
     let context = use_provided::<PresenceContext, P>();
     let watchers = context.0.presence_watchers();
-    let other_type = watchers.value_type.replace(Some(TypeId::of::<P>()));
-    assert!(
-        other_type.is_none_or(|other| other == TypeId::of::<P>()),
-        "a room has one type of presence, and this room's is not {}",
-        type_name::<P>()
-    );
+    let reserved = watchers.reserve_key::<P>();
+    use_effect_with(context.clone(), move |context| {
+        if let Err(error) = reserved {
+            context.0.set_presence(Err(error));
+        }
+    });
     let component = use_force_update();
     use_listener(&watchers.listeners, Rc::new(move |()| component.force_update()));
 
     let members = use_members();
     let with_value = |member: &Member| {
+        reserved.ok()?;
         let value = context.0.presence_of(member.id)?.decode()?;
         Some((member.clone(), value))
     };
     let values = members.iter().filter_map(with_value).collect();
-    let set = use_callback(context.clone(), |value: P, context| {
-        context.0.set_presence(EncodedPresence::new(&value));
+    let set = use_callback(context.clone(), move |value: P, context| {
+        context.0.set_presence(reserved.and_then(|()| EncodedPresence::new(&value)));
     });
     (values, set)
 }

@@ -12,7 +12,7 @@ use super::first_content::FirstContent;
 use super::handle::RoomHandle;
 use super::kept::last_room;
 use super::key::RoomKey;
-use super::members::Member;
+use super::members::{Loaded, Member};
 use super::messages::Mailbox;
 use super::page::{Callbacks, Page, PageGuard, Status};
 use super::presence::PresenceContext;
@@ -39,7 +39,8 @@ pub struct RoomProps {
     #[prop_or_default]
     pub room_key: Option<RoomKey>,
     /// The version of your code. A page gets [`Error::Outdated`] once a page with a higher number has opened the room's
-    /// state, so never lower the number. Only a state with `#[derive(Shared)]` has versions.
+    /// state, so never lower the number. Without a version, an edit that could drop a field which this code does not
+    /// know fails with [`Error::Unversioned`]. Only a state with `#[derive(Shared)]` has versions.
     #[prop_or_default]
     pub version: u32,
     /// What a new room begins with. The page that creates the room adds it, once, before the children appear. It can't
@@ -78,13 +79,15 @@ where
     let destination = use_destination(props);
     let page = use_page::<T::Value, M>(props, destination);
     let Some(page) = page else { return Html::default() };
-    let Status { members, connection, kept, origin, is_loading } = page.shown_status();
-    if is_loading {
+    let Status { members, connection, kept, origin, awaits_device, has_loaded } =
+        page.shown_status();
+    if awaits_device {
         return Html::default();
     }
 
     // Each value has its own context, so that a component renders again only for what it uses.
     let mut html = props.children.clone();
+    html = provide(Loaded(has_loaded), html);
     html = provide::<Origin>(origin, html);
     html = provide::<Kept>(kept, html);
     html = provide::<Connection>(connection, html);

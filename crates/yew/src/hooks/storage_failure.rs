@@ -22,6 +22,11 @@ impl Failure {
         let name = Reflect::get(exception, &"name".into()).ok().and_then(|name| name.as_string());
         name.map_or(Self::Missing, Self::Browser)
     }
+
+    /// Whether the browser has refused, so that it will probably refuse the next request too.
+    pub(super) const fn is_lasting(&self) -> bool {
+        !matches!(self, Self::Timeout | Self::Closed)
+    }
 }
 
 impl From<idb::Error> for Failure {

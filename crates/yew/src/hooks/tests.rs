@@ -4,6 +4,7 @@
 mod edits;
 mod first_content;
 mod kept;
+mod loading;
 mod presence;
 mod rendering;
 mod rooms;
@@ -50,6 +51,7 @@ struct View<T> {
     connection: Connection,
     kept: Kept,
     origin: Origin,
+    has_loaded: bool,
 }
 
 #[derive(Properties)]
@@ -71,6 +73,7 @@ fn Probe<T: Shareable + 'static>(ProbeProps { show }: &ProbeProps<T>) -> Html {
         connection: use_connection(),
         kept: use_kept(),
         origin: use_origin(),
+        has_loaded: use_loaded(),
     });
     Html::default()
 }

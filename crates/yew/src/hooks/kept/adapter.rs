@@ -7,7 +7,7 @@ use std::rc::{Rc, Weak};
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::kept::{Request, Response};
 use seesaw_protocol::name::Name;
-use seesaw_room::shared::{Error, Store, StoreRequest};
+use seesaw_room::shared::{Error, ServerTime, Store, StoreRequest};
 
 use super::cache::Cache;
 use super::record::Record;
@@ -27,6 +27,10 @@ const FORGOTTEN: &str = "forgotten ";
 pub(in crate::hooks) enum StoreEvent {
     /// The response to a request, or `None` if the request has failed.
     Response(Store, Option<Response>),
+    /// The server's response has named its time. The response's pieces come later.
+    Time(ServerTime),
+    /// A request to the device has failed, and trying again will not help. The `Response` comes next.
+    DeviceRefused,
     /// Another tab has written to the device.
     Written,
     /// The application has forgotten the room.
@@ -230,6 +234,9 @@ impl StoreAdapter {
         if let Ok(exchange) = Exchange::start(&request, access_token).map(Rc::new) {
             // `shorten_request_timeout` needs this handle while the request is pending.
             self.exchange.replace(Rc::downgrade(&exchange));
+            if let Some(time) = exchange.server_time().await {
+                (self.on_event)(StoreEvent::Time(time));
+            }
             response = exchange.response().await;
         }
 
@@ -254,6 +261,9 @@ impl StoreAdapter {
         let response = match database::exchange((self.room, Store::Device), request).await {
             Ok(response) => response,
             Err(failure) => {
+                if failure.is_lasting() {
+                    (self.on_event)(StoreEvent::DeviceRefused);
+                }
                 database::report(failure);
                 self.device_status.set(DeviceStatus::Failing);
                 return None;

@@ -7,10 +7,12 @@ use gloo::timers::callback::Timeout;
 use js_sys::{Function, Object, Promise, Reflect, Uint8Array};
 use seesaw_protocol::kept::{ROOM_BYTES, ROUTE, Refusal, Request, Response};
 use seesaw_protocol::time::Instant;
+use seesaw_room::shared::ServerTime;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::AbortController;
 
+use crate::hooks::server_time;
 use crate::shell::web::{property, window};
 use crate::shell::{clock, net};
 
@@ -38,6 +40,7 @@ const MAX_RESPONSE_BYTES: usize = ROOM_BYTES + (1 << 16);
 pub(super) struct Exchange {
     response_promise: Promise,
     abort: AbortController,
+    started_at: Instant,
     /// When the upload should have ended, or when the last bytes have arrived.
     idle_since: Cell<Instant>,
     is_downloading: Cell<bool>,
@@ -62,10 +65,12 @@ impl Exchange {
         }
 
         let upload_time = UPLOAD_PER_BYTE * u32::try_from(body.len()).unwrap_or(u32::MAX);
+        let started_at = clock::now();
         let exchange = Self {
             response_promise: window().fetch_with_str_and_init(&url, options.unchecked_ref()),
             abort,
-            idle_since: Cell::new(clock::now() + upload_time),
+            started_at,
+            idle_since: Cell::new(started_at + upload_time),
             is_downloading: Cell::new(false),
             timeout: Cell::new(None),
         };
@@ -73,11 +78,21 @@ impl Exchange {
         Ok(exchange)
     }
 
+    /// Waits for the response's headers, and returns the time that they name. The body may take much longer, so its
+    /// arrival would be a poor measurement.
+    pub(super) async fn server_time(&self) -> Option<ServerTime> {
+        let response = self.head().await?;
+        if response.status() != 200 {
+            // An error may come from a proxy, which has a clock of its own.
+            return None;
+        }
+        server_time::named_by(&response, self.started_at)
+    }
+
     /// Waits for the response. An HTTP error becomes a refusal. Returns `None` if the server can't be reached or the
     /// download fails.
     pub(super) async fn response(&self) -> Option<Response> {
-        let response: web_sys::Response =
-            JsFuture::from(self.response_promise.clone()).await.ok()?.unchecked_into();
+        let response = self.head().await?;
         let refusal = match response.status() {
             200 => match Response::decode(&self.download(&response).await?) {
                 Ok(response) => return Some(response),
@@ -99,6 +114,12 @@ impl Exchange {
         let timeout =
             if self.is_downloading.get() { SHORT_DOWNLOAD_TIMEOUT } else { SHORT_RESPONSE_TIMEOUT };
         self.set_timeout(timeout);
+    }
+
+    /// Waits for the response's status and headers. Returns `None` if the server can't be reached.
+    async fn head(&self) -> Option<web_sys::Response> {
+        let response = JsFuture::from(self.response_promise.clone()).await.ok()?;
+        Some(response.unchecked_into())
     }
 
     /// Reads the body as a stream, so that each chunk restarts the timeout. Returns `None` if the download fails or
