@@ -3,8 +3,10 @@
 //! Pages with different versions of the type can share a room, because each carries along the fields that it does not
 //! know. The fields don't show which version is newer, since a field may have been added or removed. So the state holds
 //! the [`VersionStamp`] of the newest page. That is the page with the highest version number. Among equal numbers it is
-//! the page that was loaded last, because a page usually gets the newest code when it is loaded. That
-//! is only a guess, so it decides who is asked to reload, but a page without a version number never drops a field by it.
+//! the page that was loaded last, because a page usually gets the newest code when it is loaded.
+//!
+//! The time of a load is only a guess at the code's age. It decides which page is asked to reload. A page without a
+//! version number guards the fields that it does not know, even if it was loaded last.
 
 use alloc::borrow::Cow;
 use alloc::sync::Arc;
