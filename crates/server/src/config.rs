@@ -15,7 +15,7 @@ use crate::http::origins::AllowedOrigins;
 use crate::http::public_url::PublicUrl;
 use crate::ice::servers::IceConfig;
 use crate::ice::stun::StunListen;
-use crate::kept::KeptRooms;
+use crate::kept::{KeptRooms, renamed_files};
 use crate::nats::client::NatsConfig;
 use crate::nats::login::NatsLogin;
 use crate::net::proxies::TrustedProxies;
@@ -121,6 +121,7 @@ impl Config {
         let keys = self.acme.iter().map(|acme| key_folder(&acme.state));
         // With NATS the file is unused, and its name may be any word. Don't hide a folder of the site with that name.
         let rooms = self.kept_rooms.iter().map(|it| it.file.clone()).filter(|it| !it.is_dir());
+        let rooms = rooms.chain(self.kept_rooms.iter().flat_map(|it| renamed_files(&it.file)));
         let opened = stores.chain(rooms).chain(keys).chain(key.map(|files| files.key.clone()));
         opened.chain(self.private_files.iter().cloned()).collect()
     }

@@ -3,9 +3,11 @@
 //!
 //! [`route`] turns an HTTP request into a [`RoomRequest`]. A store reads the room's [`index`], asks the [`rules`] for a
 //! plan, and carries the plan out in one atomic step. A single server has its store in a [`file`](mod@file), and the
-//! nodes of a realm share a store in [`jetstream`]. [`transfer`] copies rooms between a store and a backup, and the
-//! [`history`] says whether a store may replace a backup.
+//! nodes of a realm share a store in [`jetstream`]. [`transfer`] copies rooms between a store and a backup, and
+//! [`migration`] moves them from a file to the stream. The [`history`] and the [`receipts`] say whether a store may
+//! replace a backup.
 
+mod copy;
 mod error;
 mod eviction;
 mod file;
@@ -14,8 +16,10 @@ mod history;
 mod index;
 mod jetstream;
 mod memory;
+mod migration;
 mod pipe;
 mod progress;
+mod receipts;
 mod route;
 mod rules;
 mod statistics;
@@ -31,6 +35,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 pub use self::error::RoomsError;
+pub(crate) use self::file::moved::renamed_files;
 use self::jetstream::Moved;
 pub(crate) use self::jetstream::{Settings, Shape};
 use self::memory::{Memory, Reservation};
@@ -76,13 +81,13 @@ impl Opened {
         login: NatsLogin,
     ) -> Result<Self, RoomsError> {
         let Some(nats) = nats else {
-            file::note::check_for_server(&file)?;
+            migration::rename_outdated(&file);
+            file::moved::check_for_server(&file)?;
             return Ok(Self { place: Place::File(file::FileStore::open(file)?), limits });
         };
         let shape = Shape { replicas, bytes: limits.store_bytes };
         let settings = Settings { nats, login, shape };
-        let moved = transfer::move_to_stream(&file, &settings)?;
-        let moved = moved.map(|history| Moved { file, history });
+        let moved = migration::move_to_stream(&file, &settings)?;
         Ok(Self { place: Place::JetStream(Box::new(settings), moved), limits })
     }
 

@@ -1,10 +1,13 @@
 //! The store of a single server: a [redb](https://docs.rs/redb) database in one file.
 //!
 //! This module opens the file. [`tables`] reads and changes rooms within a transaction, [`worker`] owns the store on a
-//! thread of its own, [`snapshot`] reads a store while its server runs, and [`backup`] writes a copy.
+//! thread of its own, [`snapshot`] reads a store while its server runs, [`backup`] writes a copy, and [`moved`]
+//! takes a store out of use.
 
 mod backup;
 mod disk;
+mod earlier;
+pub(super) mod moved;
 pub(super) mod note;
 mod overlay;
 mod snapshot;
@@ -17,13 +20,14 @@ use std::path::{Path, PathBuf};
 
 use redb::{Builder, ConcurrencyMode, Database, ReadableDatabase};
 
-pub(super) use self::backup::Backup;
+pub(super) use self::backup::{Backup, Replacement};
 pub(super) use self::snapshot::Snapshot;
 use self::tables::{Tables, Totals};
 pub(super) use self::worker::start;
 use super::error::RoomsError;
 use super::history::{History, RunId};
 use super::index::{FORMAT, Room, UnreadableIndex};
+use super::receipts::Receipts;
 use crate::system::sandbox::{self, Access};
 use crate::system::whole_file::{Readers, Unfinished};
 
@@ -60,7 +64,8 @@ enum Fault {
     )]
     Exists,
     #[error(
-        "`--replace` replaces only an earlier backup, and this is a server's store, damaged, or something else"
+        "`--replace` replaces only an earlier backup, and this is a server's store, damaged, or something else; name \
+         another file, or move a damaged backup aside"
     )]
     NoBackup,
     #[error(
@@ -71,15 +76,23 @@ enum Fault {
     #[error("a server has started with the file while it was read; run the command again")]
     Started,
     #[error(
-        "its server now keeps the rooms in JetStream, so give this command `--nats` too; to copy the old rooms of the \
-         file, remove {}", .0.display()
+        "its server now keeps the rooms in JetStream, so give this command `--nats` too{}",
+        name_outdated(.0.as_deref())
     )]
-    Unused(PathBuf),
+    Unused(Option<PathBuf>),
     #[error(
         "its rooms have moved to JetStream, and may have changed there; give `--nats`, or bring them back with `rooms \
-         back-up --nats` and `rooms restore`, or remove {} to serve the file as it is", .0.display()
+         back-up --nats` and `rooms restore`{}",
+        name_outdated(.0.as_deref())
     )]
-    Outdated(PathBuf),
+    Outdated(Option<PathBuf>),
+    #[error("its rooms have moved to JetStream, and the outdated file is now {}", .0.display())]
+    Renamed(PathBuf),
+    #[error(
+        "its rooms have moved to JetStream, and the outdated file can't be renamed; give the file another name, or let \
+         this program write to its folder"
+    )]
+    NotRenamed(#[source] io::Error),
     #[error(transparent)]
     Index(#[from] UnreadableIndex),
     // Not `transparent`, so that `main` can find a permission error in the chain of causes.
@@ -131,6 +144,15 @@ impl Fault {
             error => Self::Database(Box::new(error)),
         }
     }
+}
+
+/// The end of a refusal of a store that has moved, which names the outdated file if it still exists.
+fn name_outdated(file: Option<&Path>) -> String {
+    let Some(file) = file else { return String::new() };
+    format!(
+        "; only if the stream and its backups are lost, restore the rooms from before the move, which are in {}",
+        file.display()
+    )
 }
 
 /// Lets `?` convert each of redb's errors.
@@ -191,9 +213,13 @@ impl FileStore {
         self.change(|tables| tables.add_rooms(rooms))
     }
 
-    /// Records that all rooms of a backup with this history have been added.
-    pub(super) fn join(&mut self, history: &History) -> Result<(), RoomsError> {
-        self.change(|tables| tables.join_history(history))
+    /// Records that all rooms of a backup with this history and these receipts have been added.
+    pub(super) fn join(
+        &mut self,
+        history: &History,
+        receipts: &Receipts,
+    ) -> Result<(), RoomsError> {
+        self.change(|tables| tables.join(history, receipts))
     }
 
     /// Runs a command's `work` in one transaction, after a check of the file.

@@ -11,6 +11,7 @@ mod exchange;
 mod fault;
 mod history;
 mod reader;
+mod receipts;
 mod setup;
 mod stream;
 mod sweep;
@@ -71,6 +72,8 @@ impl Settings {
 /// The rooms that have moved from a node's file to a stream. The node serves no stream that has not seen them.
 pub(super) struct Moved {
     pub(super) file: PathBuf,
+    /// Where that file is now, unless the operator has deleted it.
+    pub(super) outdated: Option<PathBuf>,
     pub(super) history: History,
 }
 

@@ -1,32 +1,19 @@
 //! Copies rooms from either store into a backup, and from a backup into either store. The store is the stream if
 //! there are settings for it, and otherwise the file.
 
-use std::panic::resume_unwind;
+use std::fs;
 use std::path::Path;
-use std::thread;
 
 use anstream::eprintln;
-use tracing::{info, warn};
 
+use super::copy::{add_to_file, add_to_stream, copy};
 use super::error::RoomsError;
-use super::file::note::{self, Note};
-use super::file::{Backup, FileStore, Snapshot};
+use super::file::{Backup, FileStore, Replacement, Snapshot, moved, note};
 use super::history::History;
 use super::index::Room;
 use super::jetstream::{Archive, Settings};
 use super::pipe::Spool;
-use super::progress::Progress;
-
-/// A batch of rooms is written when it reaches this many bytes, or [`BATCH_ROOMS`] rooms.
-const BATCH_BYTES: usize = 8 << 20;
-const BATCH_ROOMS: usize = 256;
-
-#[derive(Debug, thiserror::Error)]
-#[error(
-    "together with the pieces that the store has, they would be larger than a room can be; they stay as they are, and \
-     all other rooms are copied"
-)]
-struct TooLarge;
+use crate::system::whole_file;
 
 /// Copies all rooms into the backup `to`. Returns a summary for the operator, which is empty if the backup itself went
 /// to standard output.
@@ -40,17 +27,28 @@ pub(crate) fn back_up(
     let backup =
         Backup::begin(&spool.as_ref().map_or_else(|| to.into(), Spool::path), file, replaces)?;
     let add = |rooms: &[Room]| backup.add(rooms);
-    let rooms = if let Some(settings) = stream {
+    let (rooms, history, receipts) = if let Some(settings) = stream {
         let store = Archive::open(settings, false)?;
-        backup.set_history(&store.history)?;
-        copy(store.rooms(), store.bytes, add)?
+        backup.check(&store.history, &store.receipts)?;
+        let rooms = copy(store.rooms(), store.bytes, add)?;
+        let receipts = store.leave_receipt()?;
+        (rooms, store.history, receipts)
     } else {
-        note::check_for_backup(file)?;
+        moved::check_for_backup(file)?;
         let store = Snapshot::open(file)?;
-        backup.set_history(&store.history)?;
-        copy(store.rooms()?, store.bytes, add)?
+        backup.check(&store.history, &store.receipts)?;
+        let rooms = copy(store.rooms()?, store.bytes, add)?;
+        (rooms, store.history, store.receipts)
     };
+
+    let backup = backup.complete(&history, &receipts)?;
+    match backup.replacement {
+        Replacement::Nothing | Replacement::Seen => {}
+        Replacement::WithoutHistory => keep_without_history(to, &history)?,
+        Replacement::Unproven => keep_unproven(to)?,
+    }
     backup.finish()?;
+
     let Some(spool) = spool else { return Ok(format!("rooms in {}: {rooms}", to.display())) };
     spool.send()?;
     eprintln!("rooms in the backup: {rooms}");
@@ -63,6 +61,15 @@ pub(crate) fn restore(
     stream: Option<&Settings>,
     from: &Path,
 ) -> Result<String, RoomsError> {
+    moved::check_for_restore(from)?;
+    let names_store = from.canonicalize().is_ok_and(|from| file.canonicalize().ok() == Some(from));
+    let renamed = moved::finish_rename(file)?;
+    if let Some(renamed) = &renamed {
+        eprintln!("the outdated file {} is now {}", file.display(), renamed.display());
+    }
+    // The operator may have named the outdated file by the name that it has just lost.
+    let from = renamed.as_deref().filter(|_| names_store).unwrap_or(from);
+
     let spool = Spool::of_input(from, file)?;
     let backup =
         Snapshot::open_backup(&spool.as_ref().map_or_else(|| from.into(), Spool::path), from)?;
@@ -72,98 +79,63 @@ pub(crate) fn restore(
         return Ok(format!("rooms restored to the stream {}: {rooms}", store.name()));
     }
     let rooms = if file.exists() {
-        let mut store = FileStore::open_whole(file.to_owned())?;
-        let rooms = copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?;
-        store.join(&backup.history)?;
-        rooms
+        add_to_file(&backup, FileStore::open_whole(file.to_owned())?)?
     } else {
         let store = Backup::begin_store(file)?;
-        store.set_history(&backup.history)?;
         let rooms = copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?;
-        store.finish()?;
+        store.complete(&backup.history, &backup.receipts)?.finish()?;
         rooms
     };
+    // This comes last, so that no server starts without the rooms.
     note::remove(file)?;
     Ok(format!("rooms restored to {}: {rooms}", file.display()))
 }
 
-/// Adds the rooms of a node's `file` to the stream, unless there is no such file or it has a note. Returns the history
-/// that the node's stream must have seen, if that is known.
-pub(super) fn move_to_stream(
-    file: &Path,
-    settings: &Settings,
-) -> Result<Option<History>, RoomsError> {
-    let has_content = file.metadata().is_ok_and(|it| it.is_file() && it.len() > 0);
-    match note::read(file) {
-        Some(Note::Moved(history)) => return Ok(Some(history)),
-        _ if !has_content => return Ok(None),
-        Some(Note::Vague) => {
-            warn!(
-                file = %file.display(),
-                "this file is not used, and its note does not say which stream has its rooms; if rooms are missing, \
-                 add them with `rooms restore --nats URL FILE`, and otherwise delete the file"
-            );
-            return Ok(None);
-        }
-        None => {}
-    }
-    let copy_rooms = || {
-        // This fails while another server still changes the rooms.
-        drop(FileStore::open_whole(file.to_owned())?);
-        let old = Snapshot::open(file)?;
-        let rooms = add_to_stream(&old, &Archive::open(settings, true)?)?;
-        Ok::<_, RoomsError>((rooms, old.history))
-    };
-    // The archive has a runtime of its own, which can't run on a thread of the server's runtime.
-    let copied = thread::scope(|scope| scope.spawn(copy_rooms).join());
-    let (rooms, history) = copied.unwrap_or_else(|panic| resume_unwind(panic)).map_err(|cause| {
-        let what = format!(
-            "the rooms of {} must move to JetStream first (to start without them, move that file away)",
-            file.display()
+/// Gives another name to an earlier backup without a history. `history` is that of the store.
+fn keep_without_history(earlier: &Path, history: &History) -> Result<(), RoomsError> {
+    let kept = whole_file::move_aside(earlier).map_err(|error| unkept(earlier, error))?;
+    eprintln!(
+        "the earlier backup has no history to compare with the store, so it is kept as {}; delete it once you know \
+         that the store has lost nothing",
+        kept.display()
+    );
+    if history.is_empty() {
+        eprintln!(
+            "the store has no history yet, so each backup keeps the earlier one; if its server is older than this \
+             program, restart that server"
         );
-        RoomsError::new(what, cause)
-    })?;
-    info!(rooms, file = %file.display(), "the rooms have moved from the file to JetStream");
-    // No stream lacks the rooms of an empty file.
-    let history = if rooms == 0 { History::default() } else { history };
-    note::leave(file, &history)?;
-    Ok(Some(history))
+    }
+    Ok(())
 }
 
-/// Adds all rooms of `from` to the stream, and then their history. Returns the number of rooms.
-fn add_to_stream(from: &Snapshot, stream: &Archive) -> Result<u64, RoomsError> {
-    let rooms = copy(from.rooms()?, from.bytes, |rooms| stream.add(rooms))?;
-    stream.join(&from.history)?;
-    Ok(rooms)
+/// Keeps the rooms of an earlier backup in `NAME.unproven`. All unproven backups of one name share that file, so that a
+/// stream which takes no receipts does not cause another copy each night.
+fn keep_unproven(earlier: &Path) -> Result<(), RoomsError> {
+    let earlier = whole_file::target(earlier);
+    let kept = earlier.with_added_extension("unproven");
+    let merge = || {
+        let backup = Snapshot::open_backup(&earlier, &earlier)?;
+        add_to_file(&backup, FileStore::open_whole(kept.clone())?)
+    };
+    if kept.exists()
+        && let Err(error) = merge()
+    {
+        // A room may have grown too large, or a file may be damaged. Both files then stay.
+        let aside = whole_file::move_aside(&kept).map_err(|error| unkept(&kept, error))?;
+        eprintln!("{error}, so {} is now {}", kept.display(), aside.display());
+    }
+    if !kept.exists() {
+        let renamed = fs::rename(&earlier, &kept).and_then(|()| whole_file::sync_name(&kept));
+        renamed.map_err(|error| unkept(&earlier, error))?;
+    }
+    eprintln!(
+        "no receipt proves that the store has seen the earlier backup, so its rooms are kept in {}; delete that file \
+         once you know that the store has lost nothing",
+        kept.display()
+    );
+    Ok(())
 }
 
-/// Passes the rooms in batches to `add`, which returns how many of them it has omitted. Returns the total number of
-/// rooms, or an error at the end if any room was omitted.
-fn copy(
-    rooms: impl Iterator<Item = Result<Room, RoomsError>>,
-    total_bytes: u64,
-    mut add: impl FnMut(&[Room]) -> Result<u64, RoomsError>,
-) -> Result<u64, RoomsError> {
-    let progress = Progress::new("copied", total_bytes);
-    let mut batch = Vec::new();
-    let mut batch_bytes = 0;
-    let mut count = 0;
-    let mut omitted = 0;
-    for room in rooms {
-        let room = room?;
-        let bytes = room.pieces.iter().map(|piece| piece.bytes.len()).sum::<usize>();
-        batch_bytes += bytes;
-        count += 1;
-        batch.push(room);
-        if batch_bytes >= BATCH_BYTES || batch.len() >= BATCH_ROOMS {
-            omitted += add(&batch)?;
-            batch = Vec::new();
-            batch_bytes = 0;
-        }
-        progress.add(bytes);
-    }
-    match omitted + add(&batch)? {
-        0 => Ok(count),
-        some => Err(RoomsError::new(format!("{some} of {count} rooms are left out"), TooLarge)),
-    }
+fn unkept(earlier: &Path, cause: std::io::Error) -> RoomsError {
+    RoomsError::new(format!("the earlier backup {} can't be renamed", earlier.display()), cause)
 }

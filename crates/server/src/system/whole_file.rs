@@ -26,8 +26,7 @@ pub(crate) struct Unfinished {
 impl Unfinished {
     /// Creates an empty file for `path`, or for its target if `path` is a link.
     pub(crate) fn begin(path: &Path, readers: Readers) -> io::Result<Self> {
-        // Collecting the components drops the slash that following a link leaves at the end.
-        let destination: PathBuf = resolve(path).components().collect();
+        let destination = target(path);
         let prefix = destination.with_added_extension("unfinished-");
         let mut builder = tempfile::Builder::new();
         builder.prefix(prefix.file_name().unwrap_or_default());
@@ -62,21 +61,6 @@ impl Unfinished {
                 self.destination.display()
             );
         }
-    }
-
-    /// Renames the file that this file would replace to `NAME.old`, or to `NAME.old-2` and so on if that name is taken.
-    /// Returns the new name.
-    pub(crate) fn move_earlier_aside(&self) -> io::Result<PathBuf> {
-        let mut aside = self.destination.with_added_extension("old");
-        for number in 2_u64.. {
-            if !is_taken(&aside)? {
-                break;
-            }
-            aside = self.destination.with_added_extension(format!("old-{number}"));
-        }
-        fs::rename(&self.destination, &aside)?;
-        sync_name(&aside)?;
-        Ok(aside)
     }
 
     /// Gives the file its name, in place of any file that has the name.
@@ -114,6 +98,35 @@ pub(crate) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let unfinished = Unfinished::begin(path, Readers::Owner)?;
     unfinished.fill(bytes)?;
     unfinished.replace()
+}
+
+/// The path of the file itself, if `path` leads to it through links. The file need not exist.
+pub(crate) fn target(path: &Path) -> PathBuf {
+    // Collecting the components drops the slash that following a link leaves at the end.
+    resolve(path).components().collect()
+}
+
+/// Renames a file to `NAME.old`, or to `NAME.old-2` and so on if that name is taken. Returns the new name.
+pub(crate) fn move_aside(path: &Path) -> io::Result<PathBuf> {
+    rename_with_ending(path, "old", 1)
+}
+
+/// Renames a file to `NAME.ENDING-NUMBER`, with the first free number from `first` on. The number 1 is left out of the
+/// name. Returns the new name.
+pub(crate) fn rename_with_ending(path: &Path, ending: &str, first: u64) -> io::Result<PathBuf> {
+    let file = target(path);
+    for number in first..u64::MAX {
+        let name = match number {
+            1 => file.with_added_extension(ending),
+            _ => file.with_added_extension(format!("{ending}-{number}")),
+        };
+        if !is_taken(&name)? {
+            fs::rename(&file, &name)?;
+            sync_name(&name)?;
+            return Ok(name);
+        }
+    }
+    Err(ErrorKind::AlreadyExists.into())
 }
 
 /// Makes the names in the folder of `path` durable. Only Unix lets a program open a folder.
@@ -154,7 +167,7 @@ fn copy_access(_: &fs::Metadata, _: &Path) -> io::Result<()> {
     Ok(())
 }
 
-fn folder_of(path: &Path) -> &Path {
+pub(crate) fn folder_of(path: &Path) -> &Path {
     path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
@@ -202,7 +215,7 @@ mod tests {
         let path = folder.path().join("file");
         for text in ["1", "2", "3"] {
             write(&path, text.as_bytes()).unwrap();
-            Unfinished::begin(&path, Readers::Owner).unwrap().move_earlier_aside().unwrap();
+            move_aside(&path).unwrap();
         }
 
         let read = |name| fs::read_to_string(folder.path().join(name)).unwrap();

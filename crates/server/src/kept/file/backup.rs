@@ -3,14 +3,15 @@
 
 use std::path::{Path, PathBuf};
 
-use anstream::eprintln;
-use redb::{Builder, Database, DatabaseError, ReadableDatabase};
+use redb::Database;
 
-use super::tables::{check_format, has_rooms, initialize, read_history, transact};
-use super::{CACHE_BYTES, Fault, builder, catch_damage};
+use super::earlier::Earlier;
+use super::tables::{initialize, transact};
+use super::{Fault, builder, catch_damage};
 use crate::kept::error::RoomsError;
 use crate::kept::history::History;
 use crate::kept::index::Room;
+use crate::kept::receipts::{Proof, Receipts};
 use crate::system::whole_file::{Readers, Unfinished};
 
 /// A backup in progress. Dropping it removes the temporary file.
@@ -18,15 +19,26 @@ pub(in crate::kept) struct Backup {
     database: Database,
     unfinished: Unfinished,
     path: PathBuf,
-    earlier: Earlier,
+    earlier: Option<Earlier>,
 }
 
-/// The backup that a new one replaces.
-enum Earlier {
-    None,
-    With(History),
-    /// It has rooms and no history, so nobody can know whether the store has seen them.
+/// A complete backup that does not have its name yet. Dropping it removes the temporary file.
+pub(in crate::kept) struct Complete {
+    unfinished: Unfinished,
+    path: PathBuf,
+    pub(in crate::kept) replacement: Replacement,
+}
+
+/// What a backup replaces when it gets its name.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::kept) enum Replacement {
+    Nothing,
+    /// An earlier backup that the store has seen.
+    Seen,
+    /// An earlier backup that has rooms and no history.
     WithoutHistory,
+    /// An earlier backup for which the store has no receipt, and need not have one.
+    Unproven,
 }
 
 impl Backup {
@@ -41,7 +53,7 @@ impl Backup {
             if path.exists() && !replaces {
                 return Err(Fault::Exists);
             }
-            let earlier = if path.exists() { read_earlier(path, store)? } else { Earlier::None };
+            let earlier = if path.exists() { Some(Earlier::read(path, store)?) } else { None };
             Self::create(path, Readers::Owner, earlier)
         };
         catch_damage(begin).map_err(|fault| unwritten(path, fault))
@@ -49,31 +61,29 @@ impl Backup {
 
     /// Begins a new store at `path`, for the rooms of a backup.
     pub(in crate::kept) fn begin_store(path: &Path) -> Result<Self, RoomsError> {
-        Self::create(path, Readers::Usual, Earlier::None).map_err(|fault| fault.at(path))
+        Self::create(path, Readers::Usual, None).map_err(|fault| fault.at(path))
     }
 
-    fn create(path: &Path, readers: Readers, earlier: Earlier) -> Result<Self, Fault> {
+    fn create(path: &Path, readers: Readers, earlier: Option<Earlier>) -> Result<Self, Fault> {
         let unfinished = Unfinished::begin(path, readers)?;
         let database = builder().create(unfinished.path())?;
         initialize(&database)?;
         Ok(Self { database, unfinished, path: path.to_owned(), earlier })
     }
 
-    /// Gives the backup the history of its store. Fails unless that store has seen all that the earlier backup has.
-    pub(in crate::kept) fn set_history(&self, history: &History) -> Result<(), RoomsError> {
-        if let Earlier::With(earlier) = &self.earlier
-            && !history.has_seen(earlier)
-        {
-            return Err(unwritten(&self.path, Fault::Unseen));
+    /// Fails if a store with this history and these receipts has not seen all that the earlier backup has.
+    pub(in crate::kept) fn check(
+        &self,
+        history: &History,
+        receipts: &Receipts,
+    ) -> Result<Replacement, RoomsError> {
+        let Some(earlier) = &self.earlier else { return Ok(Replacement::Nothing) };
+        match (earlier.judge(history, receipts), earlier) {
+            (Proof::Seen, _) => Ok(Replacement::Seen),
+            (Proof::Unknown, Earlier::WithoutHistory) => Ok(Replacement::WithoutHistory),
+            (Proof::Unknown, _) => Ok(Replacement::Unproven),
+            (Proof::Unseen, _) => Err(unwritten(&self.path, Fault::Unseen)),
         }
-        if history.is_empty() && matches!(self.earlier, Earlier::WithoutHistory) {
-            eprintln!(
-                "the store has no history yet, so each backup keeps the earlier one; if its server is older than this \
-                 program, restart that server"
-            );
-        }
-        let written = transact(&self.database, |tables| tables.join_history(history));
-        written.map(drop).map_err(|fault| unwritten(&self.path, fault))
     }
 
     /// Adds rooms to the backup. Returns how many were omitted because they are too large.
@@ -82,55 +92,37 @@ impl Backup {
         added.map(|(omitted, _)| omitted).map_err(|fault| unwritten(&self.path, fault))
     }
 
-    /// Gives the backup its name.
-    pub(in crate::kept) fn finish(self) -> Result<(), RoomsError> {
-        let Self { mut database, unfinished, path, earlier } = self;
-        let finish = || {
+    /// Gives the backup the history and the receipts of its store, and closes it. Fails as [`check`](Self::check) does.
+    pub(in crate::kept) fn complete(
+        self,
+        history: &History,
+        receipts: &Receipts,
+    ) -> Result<Complete, RoomsError> {
+        let replacement = self.check(history, receipts)?;
+        let Self { mut database, unfinished, path, .. } = self;
+        let close = || {
+            transact(&database, |tables| tables.join(history, receipts))?;
             database.compact().map_err(Fault::of)?;
-            database.close()?;
-            if matches!(earlier, Earlier::None) {
-                return Ok(unfinished.finish()?);
-            }
-            unfinished.inherit_access();
-            if matches!(earlier, Earlier::WithoutHistory) {
-                let kept = unfinished.move_earlier_aside()?;
-                eprintln!(
-                    "the earlier backup has no history to compare with the store, so it is kept as {}; delete it once \
-                     you know that the store has lost nothing",
-                    kept.display()
-                );
-            }
-            Ok(unfinished.replace()?)
+            Ok(database.close()?)
         };
-        catch_damage(finish).map_err(|fault| unwritten(&path, fault))
+        catch_damage(close).map_err(|fault| unwritten(&path, fault))?;
+        if replacement != Replacement::Nothing {
+            unfinished.inherit_access();
+        }
+        Ok(Complete { unfinished, path, replacement })
     }
 }
 
-/// Reads the file that a backup would replace. It must be a cleanly closed store of rooms, and not `store` itself.
-fn read_earlier(path: &Path, store: &Path) -> Result<Earlier, Fault> {
-    if !path.is_file() || store.canonicalize().ok() == Some(path.canonicalize()?) {
-        return Err(Fault::NoBackup);
-    }
-    let open = || {
-        // In its default mode, redb refuses a file that a server has open.
-        let database = match Builder::new().set_cache_size(CACHE_BYTES).open_read_only(path) {
-            Err(DatabaseError::RepairAborted) => return Err(Fault::NoBackup),
-            opened => opened?,
+impl Complete {
+    /// Gives the backup its name. The caller must first keep an earlier backup that the store may not have seen.
+    pub(in crate::kept) fn finish(self) -> Result<(), RoomsError> {
+        let Self { unfinished, path, replacement } = self;
+        let named = match replacement {
+            Replacement::Nothing => unfinished.finish(),
+            _ => unfinished.replace(),
         };
-        let transaction = database.begin_read()?;
-        if !check_format(&transaction)? {
-            return Err(Fault::NoBackup);
-        }
-        let history = read_history(&transaction)?;
-        if history.is_empty() && has_rooms(&transaction)? {
-            return Ok(Earlier::WithoutHistory);
-        }
-        Ok(Earlier::With(history))
-    };
-    open().map_err(|fault| match fault {
-        Fault::Io(_) => fault,
-        _ => Fault::NoBackup,
-    })
+        named.map_err(|error| unwritten(&path, error.into()))
+    }
 }
 
 fn unwritten(path: &Path, fault: Fault) -> RoomsError {

@@ -1,5 +1,5 @@
-//! Marks a store as unused, with the file `FILE.unused`, once its rooms have moved to NATS. They then move no second
-//! time, and neither a backup nor a server takes the outdated rooms of the file for the present ones.
+//! Marks a store as unused, with the file `FILE.unused`, once its rooms have moved to NATS. A server or a backup
+//! without NATS then refuses the store, instead of taking an outdated or a missing file for the present rooms.
 //!
 //! The note has the [`History`] of the moved rooms. The streams of all NATS servers have the same name, so only that
 //! history identifies the stream that got the rooms, or a stream that was restored from it.
@@ -49,17 +49,7 @@ pub(in crate::kept) fn remove(store: &Path) -> Result<(), RoomsError> {
     }
 }
 
-/// Fails if the store has the note, with the advice for a backup.
-pub(in crate::kept) fn check_for_backup(store: &Path) -> Result<(), RoomsError> {
-    if exists(store) { Err(Fault::Unused(path(store)).at(store)) } else { Ok(()) }
-}
-
-/// Fails if the store has the note, with the advice for a server.
-pub(in crate::kept) fn check_for_server(store: &Path) -> Result<(), RoomsError> {
-    if exists(store) { Err(Fault::Outdated(path(store)).at(store)) } else { Ok(()) }
-}
-
-fn exists(store: &Path) -> bool {
+pub(super) fn exists(store: &Path) -> bool {
     path(store).exists()
 }
 

@@ -7,12 +7,13 @@ use std::sync::Arc;
 use redb::{Builder, Database, DatabaseError, ReadOnlyDatabase, ReadTransaction, ReadableDatabase};
 
 use super::overlay::{Header, Overlay};
-use super::tables::{check_format, read_history, read_rooms, stored_bytes};
+use super::tables::{check_format, read_history, read_receipts, read_rooms, stored_bytes};
 use super::{CACHE_BYTES, Fault, builder, catch_damage};
 use crate::kept::error::RoomsError;
 use crate::kept::history::History;
 use crate::kept::index::Room;
 use crate::kept::progress::Progress;
+use crate::kept::receipts::Receipts;
 
 pub(in crate::kept) struct Snapshot {
     path: PathBuf,
@@ -25,6 +26,7 @@ pub(in crate::kept) struct Snapshot {
     header: Header,
     pub(in crate::kept) bytes: u64,
     pub(in crate::kept) history: History,
+    pub(in crate::kept) receipts: Receipts,
 }
 
 impl Snapshot {
@@ -58,6 +60,7 @@ impl Snapshot {
         }
         let bytes = stored_bytes(&checked)?;
         let history = read_history(&checked)?;
+        let receipts = read_receipts(&checked)?.unwrap_or_default();
         Ok(Self {
             path: path.to_owned(),
             backup_name: None,
@@ -67,6 +70,7 @@ impl Snapshot {
             header,
             bytes,
             history,
+            receipts,
         })
     }
 

@@ -12,6 +12,7 @@ use super::Fault;
 use crate::kept::eviction::Eviction;
 use crate::kept::history::{History, RunId};
 use crate::kept::index::{Entry, FORMAT, Index, Room, RoomKey};
+use crate::kept::receipts::Receipts;
 use crate::kept::rules::{RoomRequest, RoomUpdate, Rules, Space, is_idle};
 use crate::kept::time::{TICK, Time, system_s};
 
@@ -23,6 +24,8 @@ const ROOMS: TableDefinition<RoomKey, &[u8]> = TableDefinition::new("rooms");
 const PIECES: TableDefinition<(RoomKey, PieceId), &[u8]> = TableDefinition::new("pieces");
 /// The [`History`]. Versions up to 0.1.15 neither write nor read this table.
 const HISTORY: TableDefinition<[u8; 16], u64> = TableDefinition::new("history");
+/// The [`Receipts`], in one row. Every backup has that row, except those of the versions up to 0.1.16.
+const RECEIPTS: TableDefinition<(), &[u8]> = TableDefinition::new("receipts");
 
 const FORMAT_KEY: &str = "format";
 /// The sum of all rooms' [`Index::charge`].
@@ -109,6 +112,18 @@ pub(super) fn read_history(transaction: &ReadTransaction) -> Result<History, Fau
     Ok(history)
 }
 
+pub(super) fn read_receipts(transaction: &ReadTransaction) -> Result<Option<Receipts>, Fault> {
+    match transaction.open_table(RECEIPTS) {
+        Err(TableError::TableDoesNotExist(_)) => Ok(None),
+        table => receipts(&table?),
+    }
+}
+
+fn receipts(table: &impl ReadableTable<(), &'static [u8]>) -> Result<Option<Receipts>, Fault> {
+    let Some(row) = table.get(())? else { return Ok(None) };
+    Receipts::decode(row.value()).map(Some).ok_or(Fault::Damaged(None))
+}
+
 pub(super) fn read_rooms(
     transaction: &ReadTransaction,
 ) -> Result<impl Iterator<Item = Result<Room, Fault>>, Fault> {
@@ -150,6 +165,8 @@ fn begin(database: &Database) -> Result<WriteTransaction, Fault> {
 
 /// The tables within one transaction.
 pub(super) struct Tables<'a> {
+    /// For the table of the receipts, which serving a request never needs.
+    transaction: &'a WriteTransaction,
     numbers: Table<'a, &'static str, u64>,
     rooms: Table<'a, RoomKey, &'static [u8]>,
     pieces: Table<'a, (RoomKey, PieceId), &'static [u8]>,
@@ -167,6 +184,7 @@ impl<'a> Tables<'a> {
         let bytes = numbers.get(BYTES_KEY)?.map_or(0, |bytes| bytes.value());
         let served_s = numbers.get(SERVED_KEY)?.map_or(0, |served| served.value());
         Ok(Self {
+            transaction,
             numbers,
             rooms: transaction.open_table(ROOMS)?,
             pieces: transaction.open_table(PIECES)?,
@@ -209,8 +227,22 @@ impl<'a> Tables<'a> {
         Ok(())
     }
 
-    /// Records that the store has got all rooms of a store with the history `other`.
-    pub(super) fn join_history(&mut self, other: &History) -> Result<(), Fault> {
+    /// Records that the store has got all rooms of a store with this history and these receipts.
+    pub(super) fn join(&mut self, history: &History, receipts: &Receipts) -> Result<(), Fault> {
+        self.join_history(history)?;
+        self.join_receipts(receipts)
+    }
+
+    fn join_receipts(&mut self, other: &Receipts) -> Result<(), Fault> {
+        let mut table = self.transaction.open_table(RECEIPTS)?;
+        let mut joined = receipts(&table)?.unwrap_or_default();
+        joined.join(other);
+        table.insert((), &*joined.encode())?;
+        self.is_changed = true;
+        Ok(())
+    }
+
+    fn join_history(&mut self, other: &History) -> Result<(), Fault> {
         for (run, changes) in other.runs() {
             if changes > self.changes(run)? {
                 self.history.insert(run.0, changes)?;

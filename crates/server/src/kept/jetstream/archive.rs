@@ -12,10 +12,11 @@ use tracing::warn;
 use super::fault::Fault;
 use super::reader::{ATTEMPTS, Reader};
 use super::stream::{Stream, Version, new_upload};
-use super::{Settings, history, setup};
+use super::{Settings, history, receipts, setup};
 use crate::kept::error::RoomsError;
 use crate::kept::history::History;
 use crate::kept::index::{Entry, Room, RoomKey};
+use crate::kept::receipts::Receipts;
 use crate::kept::time::{Time, system_s};
 
 /// How long a command waits for its connection.
@@ -32,6 +33,8 @@ pub(in crate::kept) struct Archive {
     pub(in crate::kept) bytes: u64,
     /// What the stream had seen when it was opened.
     pub(in crate::kept) history: History,
+    /// The receipts that the stream had when it was opened.
+    pub(in crate::kept) receipts: Receipts,
     /// The stream's last sequence number when it was opened.
     sequence: u64,
 }
@@ -55,10 +58,18 @@ impl Archive {
                 setup::open(&stream).await?
             };
             let history = history::read(&stream, info.state.last_sequence).await?;
-            Ok((stream, info.state, history))
+            let (receipts, _) = receipts::read(&stream).await?;
+            Ok((stream, info.state, history, receipts))
         });
-        let (stream, state, history) = opened.map_err(unusable)?;
-        Ok(Self { stream, runtime, bytes: state.bytes, history, sequence: state.last_sequence })
+        let (stream, state, history, receipts) = opened.map_err(unusable)?;
+        Ok(Self {
+            stream,
+            runtime,
+            bytes: state.bytes,
+            history,
+            receipts,
+            sequence: state.last_sequence,
+        })
     }
 
     pub(in crate::kept) fn name(&self) -> &str {
@@ -94,9 +105,38 @@ impl Archive {
         self.runtime.block_on(adding).map_err(unusable)
     }
 
-    /// Records that all rooms of a backup with this history have been added.
-    pub(in crate::kept) fn join(&self, other: &History) -> Result<(), RoomsError> {
-        self.runtime.block_on(history::join(&self.stream, other, self.sequence)).map_err(unusable)
+    /// Records that all rooms of a backup with this history and these receipts have been added.
+    pub(in crate::kept) fn join(
+        &self,
+        other: &History,
+        receipts: &Receipts,
+    ) -> Result<(), RoomsError> {
+        let joining = async {
+            history::join(&self.stream, other, self.sequence).await?;
+            receipts::join(&self.stream, receipts).await
+        };
+        self.runtime.block_on(joining).map_err(unusable)
+    }
+
+    /// Leaves a receipt for a backup that has copied all rooms, and returns the receipts of that backup. They exclude
+    /// those that other backups have left meanwhile, which may vouch for changes that this copy has missed.
+    pub(in crate::kept) fn leave_receipt(&self) -> Result<Receipts, RoomsError> {
+        let leaving = receipts::leave(&self.stream, &self.history, &self.receipts);
+        let receipt = match self.runtime.block_on(leaving) {
+            Ok(receipt) => receipt,
+            Err(Fault::RolledBack) => return Err(unusable(Fault::RolledBack)),
+            Err(error) => {
+                warn!(
+                    %error,
+                    "this backup can't write its receipt to the stream, so the next backup will keep its rooms aside; \
+                     the stream needs space, and the login must be allowed to publish"
+                );
+                self.receipts.issue().unwritten()
+            }
+        };
+        let mut receipts = self.receipts.clone();
+        receipts.insert(receipt);
+        Ok(receipts)
     }
 
     async fn read(&self, key: RoomKey) -> Result<Room, Fault> {

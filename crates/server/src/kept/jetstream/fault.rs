@@ -30,12 +30,14 @@ pub(super) enum Fault {
     #[error("there is no stream {0}; check `--nats-realm` and the account")]
     NoStream(String),
     #[error(
-        "the rooms of {file} have moved to another stream than this one; check `--nats` and `--nats-realm`, or run \
-         `rooms restore --nats URL` with a backup of that stream or else with {file}, or to go on without those rooms, \
-         move {file} and {file}.unused away and restart",
-        file = .0.display()
+        "the rooms of {} have moved to another stream than this one; check `--nats` and `--nats-realm`, or run `rooms \
+         restore --nats URL` with a backup of that stream{}",
+        file.display(),
+        outdated.as_ref().map(|it| format!(", or else with {}", it.display())).unwrap_or_default()
     )]
-    OtherStream(PathBuf),
+    OtherStream { file: PathBuf, outdated: Option<PathBuf> },
+    #[error("the stream was rolled back or replaced while it was read; run the command again")]
+    RolledBack,
     #[error("the stream has no leader")]
     NoLeader,
     #[error(
@@ -58,6 +60,10 @@ pub(super) enum Fault {
     Forgetful,
     #[error("the stream would discard rooms at its limits; set its `discard` to `new`: {0}")]
     Discarding(jetstream::Error),
+    #[error(
+        "the stream would discard rooms at its limits; start a node, which sets its `discard` to `new`"
+    )]
+    DiscardsOld,
     #[error("JetStream has no space: {0}")]
     Full(PublishError),
     #[error("JetStream has not confirmed a change; its disk may be full, so see the log of NATS")]

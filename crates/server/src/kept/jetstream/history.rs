@@ -2,8 +2,8 @@
 //! One message has the run's id, and the histories that restores have joined into the stream. The stream's time of
 //! creation would be no id, because NATS can change it at a restart.
 //!
-//! This misses one case. A stream that is rolled back, as with a snapshot of its disk, keeps its id. It looks complete
-//! again once it has taken as many messages as it has lost.
+//! A stream that is rolled back, as with a snapshot of its disk, keeps its id. Its history looks complete again once it
+//! has taken as many messages as it has lost, so a backup needs its [receipt](crate::kept::receipts) too.
 
 use serde::{Deserialize, Serialize};
 

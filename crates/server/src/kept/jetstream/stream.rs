@@ -6,6 +6,7 @@
 //! | `REALM.kept.SHARD.ROOM.UPLOAD.N` | the Nth chunk of a piece |
 //! | `REALM.kept.served` | for how many seconds the stream has been served, in decimal digits |
 //! | `REALM.kept.history` | the stream's id, and [what it has seen](super::history) |
+//! | `REALM.kept.receipts` | the [receipts](super::receipts) of its backups |
 //!
 //! `SHARD` is the first byte of the room's key and `ROOM` the rest, both in hexadecimal. The stream's leader answers
 //! all reads.
@@ -24,7 +25,7 @@ use async_nats::jetstream::{self, Context, ErrorCode};
 use futures_util::TryStreamExt;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::{Value, json};
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, SemaphorePermit};
 use uuid::Uuid;
 
 use super::fault::{Fault, code};
@@ -169,6 +170,23 @@ impl Stream {
         Ok(self.replace(self.history_subject(), sequence, message).await?.is_some())
     }
 
+    /// The payload and the sequence number of the receipts' message.
+    pub(super) async fn receipts(&self) -> Result<Option<(Vec<u8>, u64)>, Fault> {
+        let message = self.message(&self.receipts_subject()).await?;
+        Ok(message.map(|it| (it.payload.into(), it.sequence)))
+    }
+
+    /// Replaces the receipts' message. Returns `false` unless the current message has the number `sequence`.
+    pub(super) async fn replace_receipts(
+        &self,
+        sequence: u64,
+        payload: Vec<u8>,
+    ) -> Result<bool, Fault> {
+        let _reserved = self.reserve(payload.len()).await?;
+        let message = PublishMessage::build().payload(payload.into());
+        Ok(self.replace(self.receipts_subject(), sequence, message).await?.is_some())
+    }
+
     pub(super) async fn index(&self, room: &RoomKey) -> Result<Version, Fault> {
         let Some(message) = self.message(&self.index_subject(room)).await? else {
             return Ok(Version::default());
@@ -228,29 +246,35 @@ impl Stream {
         Ok((bytes.len() == entry.bytes).then_some(bytes))
     }
 
-    /// Stores a piece's content, but stays clear of the stream's own limit. Whatever the stream's policy is, some
-    /// versions of NATS discard the oldest messages for a message that only just fits.
+    /// Stores a piece's content.
     pub(super) async fn upload(
         &self,
         room: &RoomKey,
         entry: &Entry,
         bytes: &[u8],
     ) -> Result<(), Fault> {
-        let needed = bytes.len() + CHUNK_OVERHEAD_BYTES * (1 + bytes.len() / CHUNK_BYTES);
-        let needed = u32::try_from(needed).expect("a piece has some megabytes at most");
-        let _uploading = self.uploads.acquire_many(needed).await.expect("it is never closed");
-        let under_way = (Semaphore::MAX_PERMITS - self.uploads.available_permits()) as u64;
-        let max_bytes = self.max_bytes.load(Ordering::Relaxed);
-        if max_bytes < u64::MAX && self.info().await?.state.bytes + under_way > max_bytes / 16 * 15
-        {
-            return Err(Fault::AtLimit);
-        }
+        let _reserved = self.reserve(bytes.len()).await?;
         for (subject, chunk) in
             self.chunk_subjects(room, entry).into_iter().zip(bytes.chunks(CHUNK_BYTES))
         {
             self.context.publish(subject, chunk.to_vec().into()).await?.await?;
         }
         Ok(())
+    }
+
+    /// Reserves space for `bytes` while they are written, and stays clear of the stream's own limit. Whatever the
+    /// stream's policy is, some versions of NATS discard the oldest messages for a message that only just fits.
+    async fn reserve(&self, bytes: usize) -> Result<SemaphorePermit<'_>, Fault> {
+        let needed = bytes + CHUNK_OVERHEAD_BYTES * (1 + bytes / CHUNK_BYTES);
+        let needed = u32::try_from(needed).expect("a piece has some megabytes at most");
+        let reserved = self.uploads.acquire_many(needed).await.expect("it is never closed");
+        let under_way = (Semaphore::MAX_PERMITS - self.uploads.available_permits()) as u64;
+        let max_bytes = self.max_bytes.load(Ordering::Relaxed);
+        if max_bytes < u64::MAX && self.info().await?.state.bytes + under_way > max_bytes / 16 * 15
+        {
+            return Err(Fault::AtLimit);
+        }
+        Ok(reserved)
     }
 
     pub(super) async fn remove_piece(&self, room: &RoomKey, entry: &Entry) -> Result<(), Fault> {
@@ -321,6 +345,10 @@ impl Stream {
 
     fn history_subject(&self) -> String {
         format!("{}.history", self.prefix)
+    }
+
+    fn receipts_subject(&self) -> String {
+        format!("{}.receipts", self.prefix)
     }
 
     fn index_subject(&self, room: &RoomKey) -> String {

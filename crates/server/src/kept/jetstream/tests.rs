@@ -1,11 +1,13 @@
 //! Tests of what takes hours at a node, with a real NATS server.
 
+use futures_util::future::try_join_all;
 use harness::Nats;
 use tokio::time::Instant;
 
 use super::*;
 use crate::http::health::Readiness;
 use crate::kept::index::{Entry, Index};
+use crate::kept::receipts::Receipts;
 use crate::kept::rules::Limits;
 use crate::kept::rules::tests::{DAY_S, LIMITS, at};
 use crate::kept::time::TICK;
@@ -48,6 +50,42 @@ async fn what_a_crash_left_is_removed_and_an_upload_under_way_is_not_whatever_th
             assert_eq!([has(listed).await, has(unlisted).await], expected, "{now:?}");
         }
         assert_eq!(node.stream.list(200).await.unwrap().len(), 0);
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn a_stream_that_is_rolled_back_during_a_backup_gets_no_receipt() {
+    with_node(LIMITS, async |Node { stream, .. }| {
+        history::begin(stream).await.unwrap();
+        let seen = history::read(stream, 1).await.unwrap();
+        let none = Receipts::default();
+        let later = history::read(stream, 2).await.unwrap();
+        let mut lost = Receipts::default();
+        lost.insert(lost.issue());
+
+        for (history, receipts) in [(&later, &none), (&seen, &lost)] {
+            let left = receipts::leave(stream, history, receipts).await;
+            assert!(matches!(left, Err(Fault::RolledBack)), "{left:?}");
+        }
+
+        assert_eq!(receipts::read(stream).await.unwrap(), (none, 0));
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn backups_that_end_at_once_all_leave_their_receipts() {
+    with_node(LIMITS, async |Node { stream, .. }| {
+        let history = History::default();
+        let mut expected = Receipts::default();
+
+        let leaving = (0..8).map(|_| receipts::leave(stream, &history, &expected));
+        for receipt in try_join_all(leaving).await.unwrap() {
+            expected.insert(receipt);
+        }
+
+        assert_eq!(receipts::read(stream).await.unwrap().0, expected);
     })
     .await;
 }

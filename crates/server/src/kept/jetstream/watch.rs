@@ -117,10 +117,10 @@ impl<'a> Watch<'a> {
     async fn check_history(&self, last_sequence: u64) -> Result<(), Fault> {
         let stream = &self.node.stream;
         let seen = history::read(stream, last_sequence).await?;
-        if let Some(Moved { file, history }) = &self.moved
+        if let Some(Moved { file, outdated, history }) = &self.moved
             && !seen.has_seen(history)
         {
-            return Err(Fault::OtherStream(file.clone()));
+            return Err(Fault::OtherStream { file: file.clone(), outdated: outdated.clone() });
         }
         if !seen.is_empty() {
             return Ok(());
