@@ -43,7 +43,8 @@ use crate::logs::{LEVEL, filter};
 use crate::site::allowance::PageAllowance;
 use crate::site::frame_ancestor::FrameAncestor;
 use crate::site::signalling_url::SignallingUrl;
-use crate::system::{container, sandbox};
+use crate::system::sandbox;
+use crate::system::volume::{Stored, VolumeOption};
 
 /// The options that name files with secrets. These files are read during parsing, so the [`Config`] holds their content
 /// but not their paths.
@@ -159,9 +160,8 @@ pub struct Cli {
     #[command(flatten)]
     proxies: ProxyOptions,
 
-    /// A folder that lasts only if a volume is mounted there; our images name their `/data`
-    #[arg(long, value_name = "DIR", env = "SEESAW_VOLUME", hide = true)]
-    volume: Option<PathBuf>,
+    #[command(flatten)]
+    volume: VolumeOption,
 
     #[arg(skip)]
     private_files: Vec<PathBuf>,
@@ -262,19 +262,38 @@ impl Cli {
             .map_err(|cause| command.clone().error(ErrorKind::ArgumentConflict, cause))?;
         let warnings = [cli.nats.warning(), cli.counter.warning()];
         words.warnings.extend(warnings.into_iter().flatten().map(str::to_owned));
-        let mut stores: Vec<_> = paths("store").chain(paths("state")).collect();
-        // With NATS, no rooms are stored in the file.
-        if cli.nats.config().is_none() {
-            stores.extend(paths("keep_rooms"));
+        let refuse = |cause| command.clone().error(ErrorKind::InvalidValue, cause);
+        if let Some(subcommand) = &cli.command {
+            // The other warnings are about serving, and cron would mail them each night.
+            let warning = subcommand.check(&words).map_err(refuse)?;
+            return Ok((cli, Vec::from_iter(warning)));
         }
-        for store in stores {
-            let refuse = |cause| command.clone().error(ErrorKind::InvalidValue, cause);
-            sandbox::check_lasting(&store).map_err(refuse)?;
-            if let Some(volume) = &cli.volume {
-                container::check_mounted(&store, volume).map_err(refuse)?;
+        let rooms = if cli.nats.config().is_some() { Stored::MovedFile } else { Stored::File };
+        for (option, stored) in
+            [("store", Stored::File), ("state", Stored::Folder), ("keep_rooms", rooms)]
+        {
+            for path in paths(option) {
+                if stored != Stored::MovedFile {
+                    sandbox::check_lasting(&path).map_err(refuse)?;
+                }
+                words.warnings.extend(cli.volume.check(&path, stored).map_err(refuse)?);
             }
         }
         Ok((cli, words.warnings))
+    }
+}
+
+impl Command {
+    /// Fails if the command would write to another store than the operator expects, or to one that gets deleted.
+    /// Otherwise returns a warning, if there is one.
+    fn check(&self, words: &Words) -> Result<Option<String>, String> {
+        match self {
+            Self::Counter(CounterCommand::Import { store, volume }) => {
+                volume.check(&store.store, Stored::File)
+            }
+            Self::Rooms(command) => command.check(words),
+            _ => Ok(None),
+        }
     }
 }
 

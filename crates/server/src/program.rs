@@ -14,7 +14,7 @@ use std::io::{self, IsTerminal, stdin, stdout};
 use std::process::ExitCode;
 use std::time::Duration;
 
-use anstream::println;
+use anstream::{eprintln, println};
 use clap::CommandFactory;
 use tokio::runtime::{Builder, Runtime};
 use tracing::{Level, info, warn};
@@ -56,6 +56,11 @@ pub fn run_program() -> ExitCode {
     if let Some(shell) = cli.completions {
         completions::print(shell);
         return ExitCode::SUCCESS;
+    }
+    if cli.command.is_some() {
+        for warning in &warnings {
+            eprintln!("warning: {warning}");
+        }
     }
     let outcome = match &cli.command {
         Some(Command::Counter(command)) => command.run(stdin(), &mut stdout()).map_err(Into::into),

@@ -9,4 +9,5 @@ pub(crate) mod sandbox;
 pub(crate) mod systemd;
 pub(crate) mod text_file;
 pub(crate) mod unexpanded;
+pub(crate) mod volume;
 pub(crate) mod whole_file;

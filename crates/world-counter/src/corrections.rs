@@ -35,22 +35,43 @@ impl Correction {
     /// The entry that applies this correction to a counter with `entries`, or `None` if no change is needed. `sum` is
     /// the sum of the entries and of the counts that the same commit writes.
     pub(crate) fn entry(self, entries: &Entries, sum: Value) -> Option<Entry> {
-        let (id, value) = match self {
-            Self::Set(target) => {
-                let Value { p, n } = entries.value(SET);
-                let missing = i128::from(target) - sum.difference();
-                let amount = u64::try_from(missing.abs()).unwrap_or(u64::MAX);
-                if missing > 0 {
-                    (SET, Value { p: p.saturating_add(amount), n })
-                } else {
-                    (SET, Value { p, n: n.saturating_add(amount) })
-                }
-            }
-            Self::Retire => (RETIRED, cancelling(entries, sum)),
-        };
-        let held = entries.value(id);
-        (!value.is_within(held)).then(|| (id, value.join(held)))
+        match self {
+            Self::Set(target) => setting(entries, sum, target.into()),
+            Self::Retire => raising(entries, (RETIRED, cancelling(entries, sum))),
+        }
     }
+}
+
+/// Whether an entry with this id holds corrections, and not the counts of a node.
+pub(crate) fn is_correction(id: Incarnation) -> bool {
+    id == SET || id == RETIRED
+}
+
+/// The entry that gives a counter with the entries `merged` the value that it had with the entries `before`, or `None`
+/// if no change is needed. A retired counter stays retired.
+pub(crate) fn restoring(before: &Entries, merged: &Entries) -> Option<Entry> {
+    if is_retired(before) {
+        return Correction::Retire.entry(merged, merged.sum());
+    }
+    setting(merged, merged.sum(), before.sum().difference())
+}
+
+fn setting(entries: &Entries, sum: Value, target: i128) -> Option<Entry> {
+    let Value { p, n } = entries.value(SET);
+    let missing = target - sum.difference();
+    let amount = u64::try_from(missing.abs()).unwrap_or(u64::MAX);
+    let value = if missing > 0 {
+        Value { p: p.saturating_add(amount), n }
+    } else {
+        Value { p, n: n.saturating_add(amount) }
+    };
+    raising(entries, (SET, value))
+}
+
+/// The join of an entry with the one that `entries` have, or `None` if that changes nothing.
+fn raising(entries: &Entries, (id, value): Entry) -> Option<Entry> {
+    let held = entries.value(id);
+    (!value.is_within(held)).then(|| (id, value.join(held)))
 }
 
 /// Whether the counter was retired, and nothing was counted since.

@@ -1,7 +1,8 @@
 //! The counts in the rows of a store or a backup. They take far less memory than a node with the same rows.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use crate::corrections::{is_correction, restoring};
 use crate::entries::{Entries, Entry};
 use crate::error::RestoreError;
 use crate::ids::Incarnation;
@@ -58,17 +59,59 @@ impl StoredCounts {
         })
     }
 
+    /// The counters that have a correction which `backup` lacks, and whose value merging `backup` would change. Each
+    /// comes with the entry that restores its value, and with the amount by which that entry changes the merged value.
+    fn corrected_since<'a>(
+        &'a self,
+        backup: &'a Self,
+    ) -> impl Iterator<Item = (&'a CounterName, Entry, i128)> {
+        let is_related = !self.nodes().is_disjoint(&backup.nodes());
+        self.counters.iter().filter_map(move |(name, entries)| {
+            let saved = backup.counters.get(name)?;
+            let is_new = |&(id, value): &Entry| {
+                // Only a store with a common past can have an earlier state of the backup's corrections.
+                let saved = backup.value(name, id);
+                if is_related { !value.is_within(saved) } else { value != saved }
+            };
+            if !entries.iter().any(|entry| is_correction(entry.0) && is_new(entry)) {
+                return None;
+            }
+            let before = joined(entries.iter().copied());
+            let merged = joined(entries.iter().chain(saved).copied());
+            let entry = restoring(&before, &merged)?;
+            Some((name, entry, before.sum().difference() - merged.sum().difference()))
+        })
+    }
+
+    /// The store's own id, and those of all nodes whose counts it has.
+    fn nodes(&self) -> BTreeSet<Incarnation> {
+        let ids = self.counters.values().flatten().map(|(id, _)| *id);
+        ids.filter(|id| !is_correction(*id)).chain(self.owner).collect()
+    }
+
     fn value(&self, name: &CounterName, node: Incarnation) -> Value {
         let mut entries = self.counters.get(name).into_iter().flatten();
         entries.find(|entry| entry.0 == node).map(|entry| entry.1).unwrap_or_default()
     }
 }
 
-/// The writes that add the counts of a `backup` to a `store`, which may have no rows. `fresh` is 128 random bits that
+/// What an import does to a store.
+#[derive(Debug)]
+pub struct Import {
+    /// The writes, which must be one commit.
+    pub writes: Vec<Row>,
+    /// The counters that the writes correct back to their values in the store, each with the amount of that correction.
+    pub corrected: Vec<(CounterName, i128)>,
+}
+
+/// Adds the counts of a `backup` to a `store`, which may have no rows. `fresh` is 128 random bits that
 /// were never used before.
 ///
 /// A new store gets the id `fresh`, because the backup's node may still run, and other nodes may know counts that it
 /// made after the backup. So does a store if the backup knows more of its own count, which would mask its next counts.
+///
+/// If the store has a correction that the backup lacks, the owner has said what that counter is worth, and the lost
+/// counts are a part of that value. So the counter gets the backup's entries, and is corrected back to its value.
 ///
 /// # Errors
 /// The rows can't be read.
@@ -76,7 +119,7 @@ pub fn import(
     store: Vec<Pair>,
     backup: Vec<Pair>,
     fresh: Incarnation,
-) -> Result<Vec<Row>, RestoreError> {
+) -> Result<Import, RestoreError> {
     let own_keys = store.iter().map(|(key, _)| key).filter(|key| rows::is_own_count(key));
     let own_keys: Vec<_> = own_keys.cloned().collect();
     let store = StoredCounts::read(store)?;
@@ -99,7 +142,12 @@ pub fn import(
     }
     // These come last, because the last write of a row counts.
     writes.extend(store.raised_by(&backup).map(|(name, entry)| rows::entry(name, entry)));
-    Ok(writes)
+    let mut corrected = Vec::new();
+    for (name, entry, amount) in store.corrected_since(&backup) {
+        writes.push(rows::entry(name, entry));
+        corrected.push((name.clone(), amount));
+    }
+    Ok(Import { writes, corrected })
 }
 
 fn joined(all: impl Iterator<Item = Entry>) -> Entries {

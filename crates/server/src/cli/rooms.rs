@@ -6,7 +6,9 @@ use clap::{Args, Subcommand};
 
 use super::kept::SizeOptions;
 use super::nats::NatsOptions;
+use super::words::Words;
 use crate::kept::{RoomsError, Settings, Shape, back_up, restore};
+use crate::system::volume::{Stored, VolumeOption};
 
 /// The commands for a store of kept rooms.
 #[derive(Clone, Debug, Subcommand)]
@@ -42,9 +44,31 @@ pub(crate) struct RestoreOptions {
     nats: NatsOptions,
     #[command(flatten, next_help_heading = "The stream")]
     size: SizeOptions,
+    #[command(flatten)]
+    volume: VolumeOption,
 }
 
 impl RoomsCommand {
+    /// As [`Command::check`](super::Command::check).
+    pub(super) fn check(&self, words: &Words) -> Result<Option<String>, String> {
+        let Self::Restore(RestoreOptions { keep_rooms: Some(file), nats, volume, .. }) = self
+        else {
+            return Ok(None);
+        };
+        if nats.config().is_none() {
+            return volume.check(file, Stored::File);
+        }
+        if words.is_typed("--keep-rooms") && !words.is_typed("--nats") {
+            return Err(format!(
+                "`--keep-rooms` names the file {}, but the variable SEESAW_NATS would send the rooms to the stream; to \
+                 restore to the file, unset that variable or make it empty, and to restore to the stream, leave out \
+                 `--keep-rooms`",
+                file.display()
+            ));
+        }
+        Ok(None)
+    }
+
     /// Carries the command out. Returns a line for the operator, and prints the progress of a long run to standard
     /// error. The line is empty if the backup itself went to standard output.
     pub(crate) fn run(&self) -> Result<String, RoomsError> {
@@ -53,7 +77,7 @@ impl RoomsCommand {
                 let file = keep_rooms.clone().unwrap_or_default();
                 back_up(&file, stream(nats, Shape::default()).as_ref(), copy, *replace)
             }
-            Self::Restore(RestoreOptions { keep_rooms, copy, nats, size }) => {
+            Self::Restore(RestoreOptions { keep_rooms, copy, nats, size, .. }) => {
                 let file = keep_rooms.clone().unwrap_or_default();
                 restore(&file, stream(nats, size.shape()).as_ref(), copy)
             }

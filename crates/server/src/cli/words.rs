@@ -140,6 +140,11 @@ impl Words {
         ))
     }
 
+    /// Whether an option, such as `--nats`, appears on the command line, as opposed to in a variable.
+    pub(super) fn is_typed(&self, option: &str) -> bool {
+        self.given.contains(option)
+    }
+
     /// Adds an option with its value.
     fn push(&mut self, option: &Arg, value: &OsStr) {
         let mut word = OsString::from(long(option));

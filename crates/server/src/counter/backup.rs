@@ -16,12 +16,15 @@ use clap::{Args, Subcommand};
 use seesaw_protocol::time::Instant;
 use sha2::{Digest, Sha256};
 use world_counter::store::{LOG_BYTES, Pair, StoreError};
-use world_counter::{Config, Node, RestoreError, StoredCounts, import, stored_counters};
+use world_counter::{
+    Config, CounterName, Import, Node, RestoreError, StoredCounts, import, stored_counters,
+};
 
 use super::store::{self, UnusableStore, store_paths};
 use super::worker::random_incarnation;
 use crate::system::text_file;
-use crate::system::whole_file::{Readers, Unfinished};
+use crate::system::volume::VolumeOption;
+use crate::system::whole_file::{self, Readers, Unfinished};
 
 /// The first line of a backup, before its version.
 const HEADING: &str = "seesaw counter ";
@@ -45,7 +48,12 @@ pub(crate) enum CounterCommand {
     },
     /// Add the counts of a backup on standard input to the store, which is created if there is none; stop its server
     /// first
-    Import(StoreOption),
+    Import {
+        #[command(flatten)]
+        store: StoreOption,
+        #[command(flatten)]
+        volume: VolumeOption,
+    },
     /// Print what the store has counted, after a check of the whole file
     Verify(StoreOption),
 }
@@ -55,7 +63,7 @@ pub(crate) enum CounterCommand {
 pub(crate) struct StoreOption {
     /// The file with the counts
     #[arg(long, value_name = "FILE", env = "SEESAW_STORE")]
-    store: PathBuf,
+    pub(crate) store: PathBuf,
 }
 
 /// Why a command on the store failed.
@@ -108,14 +116,21 @@ impl CounterCommand {
                     None => output.write_all(export(&salvage(store)?)?.as_bytes())?,
                 }
             }
-            Self::Import(StoreOption { store }) => {
+            Self::Import { store: StoreOption { store }, .. } => {
                 let backup = read_backup(input)?;
-                if store.exists() {
-                    merge(store, backup)?;
+                let corrected = if store.exists() {
+                    merge(store, backup)?
                 } else {
                     create(store, backup)?;
-                }
+                    Vec::new()
+                };
                 output.write_all(report(read(store)?)?.as_bytes())?;
+                for (name, amount) in corrected {
+                    writeln!(
+                        output,
+                        "{name} keeps its value, because the backup lacks its last correction: it is corrected by {amount:+}"
+                    )?;
+                }
             }
             Self::Verify(StoreOption { store }) => {
                 output.write_all(report(read(store)?)?.as_bytes())?;
@@ -133,15 +148,16 @@ fn export(pairs: &[Pair]) -> Result<String, RestoreError> {
 
 /// Writes a backup to a file. An existing file is replaced only if that loses no good backup.
 fn export_to_file(store: &Path, backup: &Path) -> Result<(), BackupError> {
-    let pairs = match earlier_backup(backup)? {
-        None => salvage(store)?,
-        Some(earlier) => {
+    let earlier = earlier_backup(backup)?;
+    let pairs = match &earlier {
+        Earlier::None | Earlier::Damaged => salvage(store)?,
+        Earlier::Whole(earlier) => {
             let keep = |error| BackupError::Partial(backup.to_owned(), Box::new(error));
             let pairs = read(store).map_err(|error| match error.source {
                 StoreError::DamagedLog(_) | StoreError::LostLog(_) => keep(error),
                 _ => error.into(),
             })?;
-            if !StoredCounts::read(pairs.iter().cloned())?.includes(&earlier) {
+            if !StoredCounts::read(pairs.iter().cloned())?.includes(earlier) {
                 return Err(BackupError::Unseen(backup.to_owned()));
             }
             pairs
@@ -151,22 +167,38 @@ fn export_to_file(store: &Path, backup: &Path) -> Result<(), BackupError> {
     let unfinished = Unfinished::begin(backup, Readers::Owner)?;
     unfinished.fill(text.as_bytes())?;
     unfinished.inherit_access();
+    if matches!(earlier, Earlier::Damaged) {
+        let kept = whole_file::move_aside(backup)?;
+        eprintln!(
+            "the earlier backup is damaged and can't be compared with the store, so it is kept as {}; delete it once \
+             you know that the store has lost nothing",
+            kept.display()
+        );
+    }
     Ok(unfinished.replace()?)
 }
 
-/// The counts of the backup at `path`. `None` if there is no file, or only an empty or damaged backup.
-fn earlier_backup(path: &Path) -> Result<Option<StoredCounts>, BackupError> {
-    let Ok(file) = path.metadata() else { return Ok(None) };
+/// What an export would replace.
+enum Earlier {
+    /// There is no file, or an empty one.
+    None,
+    /// Nobody can know whether the store has the counts of this backup.
+    Damaged,
+    Whole(StoredCounts),
+}
+
+fn earlier_backup(path: &Path) -> Result<Earlier, BackupError> {
+    let Ok(file) = path.metadata() else { return Ok(Earlier::None) };
     if !file.is_file() {
         return Err(BackupError::Foreign(path.to_owned()));
     }
     if file.len() == 0 {
-        return Ok(None);
+        return Ok(Earlier::None);
     }
     match read_backup(File::open(path)?) {
-        Err(BackupError::NoBackup) => Ok(None),
+        Err(BackupError::NoBackup) => Ok(Earlier::Damaged),
         Err(BackupError::NoHeading) => Err(BackupError::Foreign(path.to_owned())),
-        read => Ok(Some(StoredCounts::read(read?)?)),
+        read => Ok(Earlier::Whole(StoredCounts::read(read?)?)),
     }
 }
 
@@ -199,7 +231,7 @@ fn create(path: &Path, backup: Vec<Pair>) -> Result<(), BackupError> {
     if let Some(taken) = store_paths(path).into_iter().find(|file| file.exists()) {
         return Err(BackupError::NotNew(taken));
     }
-    let rows = import(Vec::new(), backup, random_incarnation())?;
+    let rows = import(Vec::new(), backup, random_incarnation())?.writes;
     let unusable = |error: io::Error| UnusableStore::at(path)(error.into());
     let unfinished = Unfinished::begin(path, Readers::Usual).map_err(unusable)?;
     let (mut store, _) = store::open(unfinished.path(), LOG_BYTES)?;
@@ -210,16 +242,17 @@ fn create(path: &Path, backup: Vec<Pair>) -> Result<(), BackupError> {
     Ok(unfinished.finish().map_err(unusable)?)
 }
 
-/// Adds the counts of a backup to a stopped store, in one commit.
-fn merge(path: &Path, backup: Vec<Pair>) -> Result<(), BackupError> {
+/// Adds the counts of a backup to a stopped store, in one commit. Returns [`Import::corrected`].
+fn merge(path: &Path, backup: Vec<Pair>) -> Result<Vec<(CounterName, i128)>, BackupError> {
     // Opening a file that is no store could change it.
     if path.metadata()?.len() > 0 {
         store::read(path)?;
     }
     let (mut store, pairs) = store::open(path, LOG_BYTES)?;
-    let rows = import(pairs, backup, random_incarnation())?;
-    store.commit(rows).map_err(UnusableStore::at(path))?;
-    Ok(store.rest().map_err(UnusableStore::at(path))?)
+    let Import { writes, corrected } = import(pairs, backup, random_incarnation())?;
+    store.commit(writes).map_err(UnusableStore::at(path))?;
+    store.rest().map_err(UnusableStore::at(path))?;
+    Ok(corrected)
 }
 
 /// Returns the values in a store, a line for each counter.
@@ -300,8 +333,8 @@ pub fn check_import(pairs: &[Pair], damage: &[(u16, u8)]) {
         Ok(read) => assert_eq!(read, pairs),
         Err(error) => assert!(!damage.is_empty(), "{error}"),
     }
-    if let Ok(rows) = import(Vec::new(), pairs, random_incarnation()) {
-        let latest: BTreeMap<_, _> = rows.into_iter().collect();
+    if let Ok(Import { writes, .. }) = import(Vec::new(), pairs, random_incarnation()) {
+        let latest: BTreeMap<_, _> = writes.into_iter().collect();
         let pairs = latest.into_iter().filter_map(|(key, value)| Some((key, value?)));
         let pairs: Vec<_> = pairs.collect();
         let config = Config::new(stored_counters(&pairs).expect("what is imported can be read"));

@@ -17,12 +17,12 @@ pub(crate) fn with_hint(message: String) -> String {
 
 /// The ids of this process, as `chown` takes them. A container has no names for its users.
 #[cfg(unix)]
-fn user() -> Option<String> {
+pub(super) fn user() -> Option<String> {
     use rustix::process::{getegid, geteuid};
     Some(format!("user {} and group {}", geteuid().as_raw(), getegid().as_raw()))
 }
 
 #[cfg(not(unix))]
-fn user() -> Option<String> {
+pub(super) fn user() -> Option<String> {
     std::env::var("USERNAME").ok().map(|name| format!("user {name}"))
 }

@@ -4,6 +4,7 @@ mod corrections;
 mod formats;
 mod gossip;
 mod hand_offs;
+mod imports;
 mod on_demand;
 mod requests;
 mod scripts;
