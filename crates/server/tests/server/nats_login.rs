@@ -4,12 +4,12 @@ use std::net::Ipv4Addr;
 
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpListener;
 
 use crate::domain::acceptor;
 use crate::nodes::{NATS, start_nats};
-use crate::program::{log, log_until, piped, program, start_with, started};
-use crate::support::{find, free_address, within};
+use crate::program::{log, log_until, program, start_with, started};
+use crate::support::within;
 
 /// The seed of a user whose private key is 32 zeros, and its public key.
 const SEED: &str = "SUAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAEQ";
@@ -79,7 +79,7 @@ async fn the_cause_of_a_failed_handshake_is_logged_once() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let [crt, key] = ["crt", "key"].map(|name| folder.path().join(name).display().to_string());
     for (name, ends_in, cause) in
-        [("nats.example", 4000, "not valid for name"), ("127.0.0.1", 2000, "certificate expired")]
+        [("nats.example", 4000, "is not valid for"), ("127.0.0.1", 2000, "certificate expired")]
     {
         let mut params = rcgen::CertificateParams::new([name.to_owned()]).expect("a name");
         params.not_after = rcgen::date_time_ymd(ends_in, 1, 1);
@@ -147,41 +147,26 @@ async fn an_authority_is_read_as_windows_saves_it() {
     log_until(&mut node, "connected to NATS").await;
 }
 
-/// The client checks a certificate against the host in each address, so an announced IP address is of no use.
+/// The client ignores the servers that NATS announces before TLS begins, because anybody on the path could forge that
+/// list. Before version 2.12, NATS does not repeat the list within TLS, so the manual says to list every server.
 #[tokio::test]
-async fn a_node_with_one_name_of_a_cluster_fails_over_to_an_advertised_name() {
+async fn a_node_with_tls_fails_over_to_another_listed_server() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let stem = folder.path().join("nats");
     let tls = issue("localhost", &stem);
-    let route = free_address();
-    let other = free_address();
-    let cluster = |own| {
-        vec![
-            "--cluster_name=c".to_owned(),
-            format!("--cluster=nats://{own}"),
-            format!("--routes=nats://{route}"),
-        ]
+    let (Some(first), Some(mut second)) = (start_nats(NATS, &tls), start_nats(NATS, &tls)) else {
+        return;
     };
-    let Some(first) = start_nats(NATS, &[tls.clone(), cluster(route)].concat()) else { return };
-    let advertised = vec![
-        format!("--port={}", other.port()),
-        format!("--client_advertise=localhost:{}", other.port()),
-    ];
-    let (nats, _) = find(NATS, "--version").expect("it has just started");
-    let mut second = piped(&nats, &["--addr=127.0.0.1"]);
-    let second = second.args([tls, cluster(free_address()), advertised].concat());
-    let _second = second.spawn().expect("it starts");
-    let is_announced = async || {
-        let stream = TcpStream::connect(first.address).await.expect("it listens");
-        let greeting = BufReader::new(stream).lines().next_line().await;
-        greeting.expect("it is text").expect("NATS greets").contains("localhost:")
-    };
-    within(async { while !is_announced().await {} }).await;
-    let url = format!("--nats=tls://localhost:{}", first.address.port());
-    let (mut node, _) = start_with(&[&url, &format!("--nats-ca={}.crt", stem.display())]).await;
-    log_until(&mut node, "connected to NATS").await;
+    // The node chooses a server at random, and must begin at the first.
+    second.process.kill().expect("it runs");
+    let urls = [&first, &second].map(|nats| format!("tls://localhost:{}", nats.address.port()));
+    let authority = format!("--nats-ca={}.crt", stem.display());
+    let (mut node, _) = start_with(&["--nats", &urls.join(","), &authority]).await;
+    log_until(&mut node, "joined the realm").await;
+    second.restart().expect("it starts");
 
     first.process.kill().expect("it runs");
 
+    log_until(&mut node, "NATS is lost").await;
     log_until(&mut node, "connected to NATS").await;
 }
