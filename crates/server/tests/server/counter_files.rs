@@ -5,6 +5,7 @@ use std::fs;
 use tokio::process::Child;
 
 use crate::counter_faults::crashed;
+use crate::kept::backup::unpacked;
 use crate::kept::file::Folder;
 use crate::program::{program, signal, started};
 use crate::support::{request, within};
@@ -69,6 +70,44 @@ async fn an_export_of_a_damaged_or_wiped_store_keeps_the_last_backup() {
     fs::remove_file(folder.path("store")).expect("it exists");
     let _server = count(&folder, 2).await;
     refuses(&folder, NIGHTLY, "with `counter import`, or move the backup aside", "backup").await;
+}
+
+#[tokio::test]
+async fn a_backup_with_a_wrong_letter_is_kept_once_when_an_empty_store_replaces_it() {
+    let folder = Folder::new();
+    let whole = include_str!("../released/clean/export.txt");
+    let damaged = whole.replacen("\nAA A", "\nAA B", 1);
+    assert_ne!(damaged, whole);
+    fs::write(folder.path("backup"), &damaged).expect("it is writable");
+    stop(count(&folder, 1).await).await;
+    let nightly = format!("seesaw-server {NIGHTLY} 2>&1");
+
+    let first = folder.shell(&nightly, []).await.expect("the store is whole");
+    let second = folder.shell(&nightly, []).await.expect("the store is whole");
+
+    assert!(first.contains("kept as backup.old;"), "{first}");
+    assert_eq!(second, "");
+    assert_eq!(fs::read_to_string(folder.path("backup.old")).expect("it is kept"), damaged);
+}
+
+/// Version 0.1.16 has written the backup before a loss, and the store after it.
+#[tokio::test]
+async fn a_counter_that_was_set_again_after_a_loss_keeps_its_value_at_an_import() {
+    let folder = Folder::new();
+    fs::copy("tests/released/0.1.16/export.txt", folder.path("backup")).expect("it exists");
+    fs::write(folder.path("store"), unpacked("0.1.16/counter.gz")).expect("it is writable");
+    refuses(&folder, NIGHTLY, "lacks counts", "backup").await;
+
+    let first = folder.shell(IMPORT, []).await.expect("the store is stopped");
+    let exported = folder.run("counter export --store=store").await;
+    let second = folder.shell(IMPORT, []).await.expect("the store is stopped");
+
+    assert!(first.starts_with("page-tea: 1260 "), "{first}");
+    assert!(first.contains("\nworld: 27 "), "{first}");
+    assert!(first.ends_with("it is corrected by -1250\n"), "{first}");
+    assert!(!second.contains("corrected"), "{second}");
+    assert_eq!(folder.run("counter export --store=store").await, exported);
+    folder.run(NIGHTLY).await.expect("the store has all entries");
 }
 
 /// redb panics on a page of an unknown kind.

@@ -1,7 +1,9 @@
 //! Tests of kept rooms, against the program. [`contract`] has what both stores must do.
 
-mod backup;
+pub(crate) mod backup;
 mod contract;
+#[cfg(unix)]
+mod death;
 mod faults;
 pub(crate) mod file;
 mod jetstream;
@@ -10,8 +12,12 @@ mod ledger;
 mod life;
 mod moves;
 #[cfg(unix)]
+mod receipts;
+#[cfg(unix)]
 mod recipes;
 mod regions;
+#[cfg(unix)]
+mod released;
 mod route;
 
 use std::net::{Ipv4Addr, SocketAddr};

@@ -2,6 +2,8 @@
 //! for messages, never for a fixed time.
 
 mod codes;
+#[cfg(target_os = "linux")]
+mod container;
 mod counter;
 mod counter_api;
 mod counter_connections;

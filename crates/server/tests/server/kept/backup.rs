@@ -19,7 +19,7 @@ pub(super) fn stream(bus: &Bus) -> String {
 }
 
 /// The content of a compressed file in `tests/released`.
-fn unpacked(name: &str) -> Vec<u8> {
+pub(crate) fn unpacked(name: &str) -> Vec<u8> {
     let file = fs::File::open(format!("tests/released/{name}")).expect(name);
     let mut bytes = Vec::new();
     GzDecoder::new(file).read_to_end(&mut bytes).expect("it is gzip");
@@ -36,7 +36,7 @@ impl Folder {
         assert!(error.contains(cause), "{words}: {error}");
     }
 
-    fn read(&self, name: &str) -> Vec<u8> {
+    pub(super) fn read(&self, name: &str) -> Vec<u8> {
         fs::read(self.path(name)).expect(name)
     }
 }
@@ -96,6 +96,18 @@ async fn a_lost_store_that_a_page_has_refilled_keeps_the_backup_until_it_is_rest
     node.kill().await;
     folder.succeeds(&format!("restore {FILE} copy")).await;
     assert_eq!(folder.succeeds(&nightly).await, "rooms in copy: 2\n");
+}
+
+#[tokio::test]
+async fn an_empty_file_is_replaced_like_an_earlier_backup() {
+    let folder = Folder::new();
+    assert_eq!(folder.start(&[]).await.put(1, piece(1, 5), &[]).await, None);
+    fs::write(folder.path("copy"), "").expect("it is writable");
+
+    let said = folder.succeeds(&format!("back-up {FILE} --replace copy")).await;
+
+    assert_eq!(said, "rooms in copy: 1\n");
+    assert_eq!(fs::read_dir(folder.path("")).expect("it exists").count(), 2);
 }
 
 #[tokio::test]

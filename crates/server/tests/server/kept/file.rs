@@ -58,6 +58,24 @@ impl Folder {
     }
 }
 
+/// Replaces the folder `to` with a copy of `from`.
+#[cfg(unix)]
+pub(super) fn copy_folder(from: &std::path::Path, to: &std::path::Path) {
+    if to.exists() {
+        fs::remove_dir_all(to).expect("it is writable");
+    }
+    fs::create_dir(to).expect("it is writable");
+    for entry in from.read_dir().expect("it exists") {
+        let entry = entry.expect("it can be read");
+        let copy = to.join(entry.file_name());
+        if entry.path().is_dir() {
+            copy_folder(&entry.path(), &copy);
+        } else {
+            fs::copy(entry.path(), copy).expect("it is writable");
+        }
+    }
+}
+
 #[tokio::test]
 async fn pieces_are_added_read_and_replaced() {
     let folder = Folder::new();

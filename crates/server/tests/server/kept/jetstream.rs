@@ -6,6 +6,8 @@ use harness::Nats;
 use seesaw_protocol::kept::{Refusal, Request, Response};
 use tempfile::TempDir;
 
+#[cfg(unix)]
+use super::file::copy_folder;
 use super::ledger::until;
 use super::{Node, check_released_rooms, contract, piece};
 use crate::nodes::{NATS, newest_nats, start_nats, version_of};
@@ -17,7 +19,7 @@ pub(super) const STREAM: &str = "seesaw-kept-rooms";
 /// A NATS server with JetStream.
 pub(super) struct Bus {
     pub(super) nats: Nats,
-    _folder: TempDir,
+    folder: TempDir,
 }
 
 impl Bus {
@@ -69,7 +71,7 @@ impl Bus {
         );
         std::fs::write(&file, text).expect("it is writable");
         let nats = start_nats(program, &[format!("--config={}", file.display())])?;
-        Some(Self { nats, _folder: folder })
+        Some(Self { nats, folder })
     }
 
     pub(super) async fn node(&self, options: &[&str]) -> Node {
@@ -104,10 +106,57 @@ impl Bus {
         panic!("no subject ends with {ending}")
     }
 
+    /// Publishes the messages of a fixture, whose lines have a subject and a payload in hexadecimal.
+    pub(super) async fn publish_all(&self, lines: &str) {
+        for line in lines.lines() {
+            let (subject, payload) = line.split_once(' ').expect("a subject and a payload");
+            self.publish(subject, &hex::decode(payload).expect("it is hexadecimal")).await;
+        }
+    }
+
     pub(super) async fn publish(&self, subject: &str, payload: &[u8]) {
         let context = self.context().await;
         let sent = context.publish(subject.to_owned(), payload.to_vec().into()).await;
         sent.expect("it is sent").await.expect("it is stored");
+    }
+}
+
+#[cfg(unix)]
+impl Bus {
+    /// Takes a snapshot of the server's disk.
+    pub(super) fn snapshot(&mut self) -> TempDir {
+        let snapshot = tempfile::tempdir().expect("a temporary folder");
+        self.stop();
+        copy_folder(self.folder.path(), snapshot.path());
+        self.nats.restart().expect("it starts");
+        snapshot
+    }
+
+    pub(super) fn roll_back(&mut self, snapshot: &TempDir) {
+        self.stop();
+        copy_folder(snapshot.path(), self.folder.path());
+        self.nats.restart().expect("it starts");
+    }
+
+    fn stop(&self) {
+        self.nats.process.kill().expect("it runs");
+    }
+
+    /// Publishes the clock's message, as the nodes do every few minutes, until the stream has reached `sequence`.
+    pub(super) async fn tick_until(&self, sequence: u64) {
+        for _ in self.info().await.state.last_sequence..sequence {
+            self.publish("seesaw.kept.served", b"0").await;
+        }
+    }
+
+    /// Gives the stream a limit that leaves no space for a further message.
+    pub(super) async fn make_full(&self) {
+        self.set_max_bytes(self.info().await.state.bytes.cast_signed() + 10).await;
+    }
+
+    pub(super) async fn set_max_bytes(&self, max_bytes: i64) {
+        let config = Config { max_bytes, ..self.info().await.config };
+        self.context().await.update_stream(config).await.expect("the stream exists");
     }
 }
 
@@ -240,10 +289,8 @@ async fn the_released_messages_open_whole_and_a_forgotten_room_expires() {
     let room = format!("seesaw.kept.00.{}", "00".repeat(31));
     let old = format!("{room}.index 010001{}0109\n{room}.0000000000000009.0 ff", "07".repeat(16));
     let released = include_str!("../../released/rooms/jetstream.txt");
-    for line in released.lines().chain(old.lines()) {
-        let (subject, payload) = line.split_once(' ').expect("a subject and a payload");
-        bus.publish(subject, &hex::decode(payload).expect("it is hexadecimal")).await;
-    }
+    bus.publish_all(released).await;
+    bus.publish_all(&old).await;
     bus.publish("seesaw.kept.served", (18_002 * 86_400).to_string().as_bytes()).await;
     let mut node = bus.node(&["--keep-days=18000"]).await;
     // The stream's clock and its history are messages too.

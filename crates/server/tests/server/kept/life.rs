@@ -1,25 +1,31 @@
 //! An operator's life, as a seeded model test against the program. Counts and rooms come, expire and are deleted. The
-//! stores are lost, refilled, rolled back, moved and restored, and both backups run every night.
+//! stores are lost, refilled, rolled back, moved and restored. The backups run every night, and some of them die.
 //!
-//! No backup may lose what nobody has deleted, and no backup of a *sound* store may be refused. A store is sound unless
-//! it was lost or rolled back after the last backup, and has not got that whole backup since.
+//! - No backup may lose what nobody has deleted.
+//! - No backup of a *sound* store may be refused or kept aside. A store is sound unless it was lost or rolled back after
+//!   that backup, and has not got that whole backup since.
+//! - No store may serve a deleted piece, unless a rollback or a restore of a backup with that piece has brought it back.
+//! - No import may change a counter that the owner has set since the last loss or rollback.
 //!
-//! The model leaves out the two cases that `docs/OPERATING.md` names as missed. It rolls no stream back, and after a
-//! rollback it counts on other counters than before.
+//! The model leaves out the case that `docs/OPERATING.md` names as missed: after a rollback, it counts on other
+//! counters than before.
 
 mod files;
+mod nights;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use seesaw_protocol::kept::{PieceId, Request};
 use sha2::{Digest, Sha256};
+use tempfile::TempDir;
 
 use self::files::Counts;
-use super::file::Folder;
+use self::nights::JOBS;
+use super::file::{Folder, copy_folder};
 use super::jetstream::{Bus, STREAM};
 use super::{Node, piece};
-use crate::support::request;
+use crate::support::{request, try_request};
 
 const DAYS: usize = 12;
 const ROOMS: u8 = 4;
@@ -42,35 +48,41 @@ enum Event {
     Restore,
     RestoreOlder,
     RestoreHalf,
+    Correct,
+    KillBackup,
+    /// The operator does something that must leave the stream as it is.
+    Slip,
+    /// The clock of the stream uses up all sequence numbers that a rollback has lost.
+    CatchUp,
 }
 
-/// What can happen. An event that is listed twice happens twice as often.
-const EVENTS: [Event; 16] = {
-    use Event::{
-        Delete, Expire, Lose, Move, Restore, RestoreHalf, RestoreOlder, RollBack, Snapshot, Visit,
-    };
-    [
-        Visit,
-        Visit,
-        Visit,
-        Visit,
-        Visit,
-        Delete,
-        Delete,
-        Expire,
-        Snapshot,
-        Snapshot,
-        Lose,
-        RollBack,
-        Move,
-        Restore,
-        RestoreOlder,
-        RestoreHalf,
-    ]
-};
+/// What can happen, and how often.
+const EVENTS: [(Event, usize); 13] = [
+    (Event::Visit, 6),
+    (Event::Delete, 2),
+    (Event::Expire, 1),
+    (Event::Snapshot, 2),
+    (Event::Lose, 1),
+    (Event::RollBack, 2),
+    (Event::Move, 2),
+    (Event::Restore, 1),
+    (Event::RestoreOlder, 1),
+    (Event::RestoreHalf, 1),
+    (Event::Correct, 1),
+    (Event::KillBackup, 2),
+    (Event::Slip, 2),
+];
 
-/// The folder has the stores in `data`, a snapshot of them in `snapshot`, the backups `rooms` and `counts`, and older
-/// backups with the ending `.older`.
+/// What the model knew when the snapshot of the machine was taken.
+struct Snapshot {
+    counts: Counts,
+    buried: BTreeSet<PieceId>,
+    /// The disk of NATS, if the rooms were there.
+    stream: Option<TempDir>,
+}
+
+/// The folder has the stores in `data`, a snapshot of them in `snapshot`, the backups `counts` and [`JOBS`], and
+/// older backups with the ending `.older`.
 struct Life {
     seed: u64,
     throws: u64,
@@ -80,16 +92,23 @@ struct Life {
     bus: Option<Bus>,
     node: Option<Node>,
     is_on_stream: bool,
+    /// The greatest sequence number of the streams that are gone.
+    sequence: u64,
     pieces: u8,
     deleted: BTreeSet<PieceId>,
-    are_rooms_sound: bool,
+    /// The deleted pieces that nothing has brought back.
+    buried: BTreeSet<PieceId>,
+    /// The backups for which the store is not sound.
+    unseen: BTreeSet<&'static str>,
     /// The number of bits that each counter has used.
     bits: BTreeMap<String, u32>,
     rollbacks: u32,
     /// The counts that the store must have.
     counts: Counts,
-    snapshot: Option<Counts>,
-    are_counts_sound: bool,
+    corrections: u32,
+    /// The counters that the owner has set since the last loss or rollback.
+    corrected: BTreeSet<String>,
+    snapshot: Option<Snapshot>,
 }
 
 impl Life {
@@ -104,32 +123,46 @@ impl Life {
             bus: Bus::start("", ""),
             node: None,
             is_on_stream: false,
+            sequence: 0,
             pieces: 0,
             deleted: BTreeSet::new(),
-            are_rooms_sound: true,
+            buried: BTreeSet::new(),
+            unseen: BTreeSet::new(),
             bits: BTreeMap::new(),
             rollbacks: 0,
             counts: Counts::default(),
+            corrections: 0,
+            corrected: BTreeSet::new(),
             snapshot: None,
-            are_counts_sound: true,
         }
     }
 
     async fn live(mut self) {
+        let events = EVENTS.iter().flat_map(|(event, weight)| vec![*event; *weight]);
+        let events: Vec<_> = events.collect();
+        let sides = u8::try_from(events.len()).expect("there are few");
+        self.is_on_stream = self.seed % 2 == 1 && self.bus.is_some();
         for _ in 0..DAYS {
             for _ in 0..=self.throw(4) {
-                let event = EVENTS[usize::from(self.throw(16))];
-                self.story.push(format!("{event:?}"));
+                let event = events[usize::from(self.throw(sides))];
                 self.happen(event).await;
             }
-            self.story.push("night".to_owned());
-            self.running().await;
-            self.back_up_rooms().await;
-            self.back_up_counts().await;
+            self.night().await;
+        }
+    }
+
+    /// Lives through these days instead of random ones.
+    async fn follow(mut self, days: &[&[Event]]) {
+        for day in days {
+            for event in *day {
+                self.happen(*event).await;
+            }
+            self.night().await;
         }
     }
 
     async fn happen(&mut self, event: Event) {
+        self.story.push(format!("{event:?}"));
         match event {
             Event::Visit => {
                 for _ in 0..=self.throw(3) {
@@ -139,17 +172,15 @@ impl Life {
             }
             Event::Delete => self.delete().await,
             Event::Expire if !self.is_on_stream => self.expire().await,
-            Event::Snapshot if !self.is_on_stream => {
-                self.stop().await;
-                files::copy_folder(&self.folder.path("data"), &self.folder.path("snapshot"));
-                self.snapshot = Some(self.counts.clone());
-            }
-            Event::Expire | Event::Snapshot => {}
+            Event::Slip if self.is_on_stream => self.slip().await,
+            Event::Expire | Event::Slip => {}
+            Event::Snapshot => self.take_snapshot().await,
             Event::Lose => self.lose().await,
             Event::RollBack => self.roll_back().await,
+            Event::CatchUp => self.catch_up().await,
             Event::Move => self.move_rooms().await,
             Event::Restore => {
-                self.restore_rooms().await;
+                self.restore_rooms("rooms").await;
                 self.restore_counts().await;
             }
             Event::RestoreOlder => {
@@ -157,6 +188,8 @@ impl Life {
                 self.add_counts_of("counts.older").await;
             }
             Event::RestoreHalf => self.restore_half().await,
+            Event::Correct => self.correct().await,
+            Event::KillBackup => self.kill_a_backup().await,
         }
     }
 
@@ -174,6 +207,7 @@ impl Life {
         let pieces = self.running().await.read(room).await;
         let ids: Vec<_> = pieces.iter().map(|piece| piece.id).collect();
         self.deleted.extend(&ids);
+        self.buried.extend(&ids);
         ids
     }
 
@@ -190,6 +224,19 @@ impl Life {
         let path = format!("/counters/{name}/{verb}?amount={amount}");
         assert_eq!(request(self.running().await.address, "POST", &path, &[]).await.status, 200);
         self.counts.add(&name, if is_up { [amount, 0] } else { [0, amount] });
+    }
+
+    /// The owner sets a counter to a value that is far greater than all before, so that no backup has that correction.
+    async fn correct(&mut self) {
+        let name = self.some_counter();
+        self.corrections += 1;
+        let value = (1_u64 << (BITS + 2 * self.corrections)).to_string();
+        let owner = [("Authorization", &*format!("Bearer {SECRET}"))];
+        let address = self.running().await.address;
+        let path = format!("/counters/{name}");
+        let response = try_request(address, "PUT", &path, &owner, value.as_bytes()).await;
+        assert_eq!(response.expect("the server responds").status, 200);
+        self.corrected.insert(name);
     }
 
     fn some_counter(&mut self) -> String {
@@ -230,17 +277,42 @@ impl Life {
         fs::remove_dir_all(self.folder.path("data")).expect("it exists");
         fs::create_dir(self.folder.path("data")).expect("it is writable");
         self.counts = Counts::default();
-        self.are_rooms_sound = false;
-        self.are_counts_sound = false;
+        self.corrected.clear();
+        self.unseen.extend(JOBS);
+        self.unseen.insert("counts");
     }
 
+    async fn take_snapshot(&mut self) {
+        self.running().await;
+        self.stop().await;
+        copy_folder(&self.folder.path("data"), &self.folder.path("snapshot"));
+        let stream = self.bus.as_mut().filter(|_| self.is_on_stream).map(Bus::snapshot);
+        self.snapshot =
+            Some(Snapshot { counts: self.counts.clone(), buried: self.buried.clone(), stream });
+    }
+
+    /// Rolls the whole machine back. The clock of a stream usually uses up the lost sequence numbers before the night.
     async fn roll_back(&mut self) {
-        let Some(counts) = self.snapshot.clone() else { return };
+        let Some(snapshot) = self.snapshot.take() else { return };
         self.lose().await;
-        files::copy_folder(&self.folder.path("snapshot"), &self.folder.path("data"));
-        self.is_on_stream = false;
-        self.counts = counts;
+        copy_folder(&self.folder.path("snapshot"), &self.folder.path("data"));
+        self.is_on_stream = snapshot.stream.is_some();
+        if let (Some(bus), Some(disk)) = (&mut self.bus, &snapshot.stream) {
+            bus.roll_back(disk);
+        }
+        if self.throw(4) > 0 {
+            self.catch_up().await;
+        }
+        self.counts = snapshot.counts.clone();
+        self.buried = snapshot.buried.clone();
+        self.snapshot = Some(snapshot);
         self.rollbacks += 1;
+    }
+
+    async fn catch_up(&self) {
+        if let Some(bus) = self.bus.as_ref().filter(|_| self.is_on_stream) {
+            bus.tick_until(self.sequence).await;
+        }
     }
 
     /// Moves the rooms to NATS or back, as the manual says.
@@ -257,29 +329,75 @@ impl Life {
         self.running().await;
     }
 
-    async fn restore_rooms(&mut self) {
-        self.add_rooms_of("rooms").await;
-        self.are_rooms_sound = true;
+    /// Removes the note, restores to the file instead of the stream, or tries to look at an old state.
+    async fn slip(&mut self) {
+        self.running().await;
+        self.stop().await;
+        let slip = self.throw(4);
+        self.story.push(slip.to_string());
+        let has_backup = self.folder.path("rooms").exists();
+        let note = self.folder.path("data/rooms.unused");
+        let renamed = self.folder.path("data/rooms.moved");
+        match slip {
+            0 if note.exists() => fs::remove_file(note).expect("it exists"),
+            // Version 0.1.16 has left the outdated file under its name.
+            1 if note.exists() && renamed.exists() => {
+                fs::rename(renamed, self.folder.path("data/rooms")).expect("it exists");
+            }
+            2 if has_backup && !self.unseen.contains("rooms") => {
+                self.succeed("rooms restore --keep-rooms=data/rooms rooms").await;
+                self.running().await;
+            }
+            3 if has_backup => {
+                let nats = self.bus.as_ref().expect("it has the rooms").nats.address.to_string();
+                let script = "seesaw-server rooms restore --keep-rooms=yesterday rooms";
+                // The next night checks that the stream has got nothing.
+                drop(self.folder.shell(script, [("SEESAW_NATS", nats)]).await);
+            }
+            _ => {}
+        }
+    }
+
+    async fn restore_rooms(&mut self, backup: &str) {
+        self.add_rooms_of(backup).await;
+        self.unseen.remove(backup);
     }
 
     async fn restore_counts(&mut self) {
         self.add_counts_of("counts").await;
-        self.are_counts_sound = true;
+        self.unseen.remove("counts");
     }
 
     async fn add_rooms_of(&mut self, backup: &str) {
         if self.folder.path(backup).exists() {
             self.stop().await;
             self.succeed(&format!("rooms restore {} {backup}", self.store())).await;
+            self.buried = &self.buried - &self.pieces_of(backup);
         }
     }
 
     async fn add_counts_of(&mut self, backup: &str) {
         if self.folder.path(backup).exists() {
             self.stop().await;
+            let before = self.corrected_values().await;
             self.succeed(&format!("counter import --store=data/counts < {backup}")).await;
+            let after = self.corrected_values().await;
+            assert_eq!(after, before, "an import has changed a set counter: {:?}", self.story);
             self.counts.join(&Counts::of_backup(&self.folder.path(backup)));
         }
+    }
+
+    /// The names and values of the counters in `corrected`.
+    async fn corrected_values(&self) -> Vec<String> {
+        if self.corrected.is_empty() {
+            return Vec::new();
+        }
+        let report = self.run("counter verify --store=data/counts").await.expect("it is whole");
+        let values = report.lines().filter_map(|line| Some(line.split_once(" = ")?.0));
+        let is_corrected = |value: &&str| {
+            value.split_once(':').is_some_and(|(name, _)| self.corrected.contains(name))
+        };
+        values.filter(is_corrected).map(str::to_owned).collect()
     }
 
     /// Restores a copy of the backup in which one room is too large, so that the command fails after adding the others.
@@ -289,75 +407,11 @@ impl Life {
         }
         self.running().await;
         self.stop().await;
+        self.buried = &self.buried - &self.pieces_of("half");
         files::inflate_a_room(&self.folder.path("half")).expect("it is a backup");
         // The command succeeds if the store already has the piece that makes the room too large.
         if let Err(error) = self.run(&format!("rooms restore {} half", self.store())).await {
             assert!(error.contains("left out"), "{error}: {:?}", self.story);
-        }
-    }
-
-    async fn back_up_rooms(&mut self) {
-        let backup = self.folder.path("rooms");
-        let before = files::pieces(&backup).expect("it is a backup");
-        let outcome = self.run(&format!("rooms back-up {} --replace rooms", self.store())).await;
-        let after = files::pieces(&backup).expect("it is a backup");
-
-        let lost = &(&before - &after) - &self.deleted;
-        assert!(lost.is_empty(), "the backup has lost rooms: {:?}", self.story);
-        let Err(error) = outcome else {
-            self.are_rooms_sound = true;
-            return self.sometimes_keep("rooms");
-        };
-        assert!(!self.are_rooms_sound, "a sound store is refused: {error}: {:?}", self.story);
-        assert_eq!(after, before);
-        match self.react() {
-            Reaction::Restore => self.restore_rooms().await,
-            Reaction::MoveAside => {
-                fs::rename(&backup, self.folder.path("rooms.older")).expect("it exists");
-                self.are_rooms_sound = true;
-            }
-            Reaction::Ignore => {}
-        }
-    }
-
-    async fn back_up_counts(&mut self) {
-        let backup = self.folder.path("counts");
-        let before = Counts::of_backup(&backup);
-        let outcome = self.run("counter export --store=data/counts counts").await;
-        let after = Counts::of_backup(&backup);
-
-        assert!(after.includes(&before), "the backup has lost counts: {:?}", self.story);
-        let Err(error) = outcome else {
-            assert_eq!(after, self.counts, "{:?}", self.story);
-            self.are_counts_sound = true;
-            return self.sometimes_keep("counts");
-        };
-        assert!(!self.are_counts_sound, "a sound store is refused: {error}: {:?}", self.story);
-        assert_eq!(after, before);
-        match self.react() {
-            Reaction::Restore => self.restore_counts().await,
-            Reaction::MoveAside => {
-                fs::rename(&backup, self.folder.path("counts.older")).expect("it exists");
-                self.are_counts_sound = true;
-            }
-            Reaction::Ignore => {}
-        }
-    }
-
-    fn react(&mut self) -> Reaction {
-        let reaction = match self.throw(4) {
-            0 => Reaction::Restore,
-            1 => Reaction::MoveAside,
-            _ => Reaction::Ignore,
-        };
-        self.story.push(format!("refused, {reaction:?}"));
-        reaction
-    }
-
-    fn sometimes_keep(&mut self, backup: &str) {
-        if self.throw(3) == 0 {
-            let older = self.folder.path(&format!("{backup}.older"));
-            fs::copy(self.folder.path(backup), older).expect("it exists");
         }
     }
 
@@ -381,10 +435,11 @@ impl Life {
         }
     }
 
-    async fn delete_stream(&self) {
+    async fn delete_stream(&mut self) {
         let Some(bus) = &self.bus else { return };
         let context = bus.context().await;
-        if context.get_stream(STREAM).await.is_ok() {
+        if let Ok(stream) = context.get_stream(STREAM).await {
+            self.sequence = self.sequence.max(stream.cached_info().state.last_sequence);
             context.delete_stream(STREAM).await.expect("it exists");
         }
     }
@@ -416,16 +471,26 @@ impl Life {
     }
 }
 
-/// What the operator does about a refused backup.
-#[derive(Debug)]
-enum Reaction {
-    Restore,
-    MoveAside,
-    Ignore,
-}
-
 mod slow {
+    use super::Event::{CatchUp, Delete, KillBackup, Move, Restore, RollBack, Snapshot, Visit};
     use super::*;
+
+    #[tokio::test]
+    async fn a_move_back_revives_nothing() {
+        Life::new(0).follow(&[&[Visit, Visit, Visit, Move], &[Delete, Move]]).await;
+    }
+
+    #[tokio::test]
+    async fn a_rolled_back_stream_replaces_no_backup() {
+        let days: [&[Event]; 5] = [
+            &[Move, Visit, Snapshot],
+            &[Visit, Visit, KillBackup],
+            &[RollBack, CatchUp, KillBackup],
+            &[KillBackup, Restore],
+            &[Visit],
+        ];
+        Life::new(0).follow(&days).await;
+    }
 
     /// `LIFE_SEEDS=7..8` runs other seeds.
     #[tokio::test]

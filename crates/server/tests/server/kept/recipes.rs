@@ -17,7 +17,17 @@ const COMPOSE: &str = "docker compose --file deploy/compose.yaml run --rm -T";
 
 /// The commands in the page's blocks that contain all these `words`.
 fn commands(words: &[&str]) -> Vec<String> {
-    let blocks: String = PAGE.split("```").filter_map(|block| block.strip_prefix("sh")).collect();
+    commands_in(PAGE, words)
+}
+
+/// As [`commands`], for the text from a heading to the next one.
+fn commands_under(heading: &str, words: &[&str]) -> Vec<String> {
+    let (_, rest) = PAGE.split_once(&format!("# {heading}\n")).expect(heading);
+    commands_in(rest.split_once("\n#").map_or(rest, |(section, _)| section), words)
+}
+
+fn commands_in(text: &str, words: &[&str]) -> Vec<String> {
+    let blocks: String = text.split("```").filter_map(|block| block.strip_prefix("sh")).collect();
     let blocks = blocks.replace("\\\n    ", "");
     let lines = blocks.lines().filter(|line| words.iter().all(|word| line.contains(word)));
     let found: Vec<_> = lines.map(str::to_owned).collect();
@@ -73,6 +83,34 @@ async fn the_nightly_backup_of_a_file_fails_after_the_move_to_nats() {
     let error = machine.shell(&nightly, []).await.expect_err("the file is stale");
     assert!(error.contains("give this command `--nats`"), "{error}");
     machine.shell(&first("back-up --nats"), []).await.expect("it names the stream");
+}
+
+#[tokio::test]
+async fn an_old_state_is_read_and_the_rooms_move_back_while_the_variable_names_nats() {
+    let Some(bus) = Bus::start("", "") else { return };
+    let machine = machine_with(&["var/lib/seesaw", "var/backups"]);
+    let nats = bus.nats.address.to_string();
+    let run = async |command: &str| {
+        let script = below(&machine, command).replace("nats.internal:4222", &nats);
+        machine.shell(&script, [("SEESAW_NATS", nats.clone())]).await.expect(command);
+    };
+    let store = |name| format!("--keep-rooms={}", machine.path(name).display());
+    let file = store("var/lib/seesaw/rooms");
+    let single = Node::start(&[&file]).await;
+    assert_eq!(single.put(1, piece(1, 5), &[]).await, None);
+    single.kill().await;
+    let node = Node::start(&[&file, "--nats", &nats]).await;
+    run(&commands(&["back-up --nats"])[0]).await;
+    assert_eq!(node.put(1, piece(2, 5), &[1]).await, None);
+
+    run(&commands_under("Read an old state", &["rooms restore"])[0]).await;
+    node.kill().await;
+    for command in commands_under("Move back to a file", &["seesaw-server rooms"]) {
+        run(&command).await;
+    }
+
+    assert_eq!(Node::start(&[&store("yesterday")]).await.read(1).await, [piece(1, 5)]);
+    assert_eq!(Node::start(&[&file]).await.read(1).await, [piece(2, 5)]);
 }
 
 #[tokio::test]

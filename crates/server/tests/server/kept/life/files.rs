@@ -106,15 +106,3 @@ fn change_rooms(file: &Path, count: usize, change: fn(Index) -> Index) -> Result
     drop(rooms);
     Ok(transaction.commit()?)
 }
-
-/// Replaces the folder `to` with a copy of `from`.
-pub(super) fn copy_folder(from: &Path, to: &Path) {
-    if to.exists() {
-        fs::remove_dir_all(to).expect("it is writable");
-    }
-    fs::create_dir(to).expect("it is writable");
-    for file in from.read_dir().expect("it exists") {
-        let file = file.expect("it can be read");
-        fs::copy(file.path(), to.join(file.file_name())).expect("it is writable");
-    }
-}
