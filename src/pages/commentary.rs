@@ -85,7 +85,5 @@ fn key_to_press(words: &Words, side: Direction) -> Html {
 
 /// A foul that costs a wait is shown during that wait. A missed beat is shown until a press counts.
 fn foul_to_show(penalty: Penalty) -> Option<Foul> {
-    penalty
-        .last_foul
-        .filter(|foul| penalty.is_held || foul.is_off_beat())
+    penalty.last_foul.filter(|foul| penalty.is_held || foul.is_off_beat())
 }

@@ -36,8 +36,18 @@ pub(crate) const SHARED_COUNTER: Example = Example { name: "shared-counter", ass
 pub(crate) const MINI_GAME: Example = Example { name: "mini-game", assets: &["style.css"] };
 
 /// The application that the tutorial builds.
-pub(crate) const SHOPPING_LIST: Example =
-    Example { name: "shopping-list", assets: &["icon.svg", "manifest.webmanifest", "offline.js"] };
+pub(crate) const SHOPPING_LIST: Example = Example {
+    name: "shopping-list",
+    assets: &[
+        "icon.svg",
+        "manifest.webmanifest",
+        "offline.js",
+        "src/items.rs",
+        "src/lists.rs",
+        "src/row.rs",
+        "src/typing.rs",
+    ],
+};
 
 /// Builds an example unless it is up to date, and returns its `dist` folder. The step's outcome is the download. All
 /// examples share one target folder, so that their dependencies are compiled once.

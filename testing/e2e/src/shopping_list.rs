@@ -64,9 +64,16 @@ impl ShoppingList {
         self.browser().find(Role::Checkbox, item).await.map(drop)
     }
 
+    /// Waits until the rows take taps, which they refuse for a moment after they have come to their places.
+    pub async fn wait_for_steady_rows(&self) -> Result<()> {
+        self.browser().script::<()>(NEXT_FRAME, Vec::new()).await?;
+        until_page(self, "!document.querySelector('li.arriving')").await
+    }
+
     /// Clicks the button "Up" or "Remove" in the row of an item.
     pub async fn press(&self, item: &str, button: &str) -> Result<()> {
         let checkbox = self.browser().find(Role::Checkbox, item).await?;
+        self.wait_for_steady_rows().await?;
         // The released page has other names for its buttons, and the same symbols.
         let symbol = if button == "Up" { '↑' } else { '×' };
         let path = format!("ancestor::li/button[.='{symbol}']");

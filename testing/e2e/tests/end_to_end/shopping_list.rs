@@ -2,6 +2,8 @@
 
 mod away;
 mod connection;
+mod corrections;
+mod lists;
 mod offline;
 mod page;
 mod rows;
@@ -29,6 +31,10 @@ async fn serve(testbed: &Testbed) -> Result<Rc<Server>> {
 /// Starts the Chromium of this person, for the first time or again.
 pub(crate) async fn start(testbed: &Testbed, name: &str) -> Result<ShoppingList> {
     start_in(testbed, Engine::Chromium, name).await
+}
+
+async fn start_phone(testbed: &Testbed, name: &str) -> Result<ShoppingList> {
+    testbed.player_with_profile(Engine::Chromium, name, Device::Phone).await.map(ShoppingList)
 }
 
 async fn start_in(testbed: &Testbed, engine: Engine, name: &str) -> Result<ShoppingList> {

@@ -1,12 +1,9 @@
 //! The page's controls, its looks, its addresses and its tabs.
 
 use anyhow::Result;
-use e2e::{
-    Device, Engine, Role, run_test,
-    shopping_list::{ON_SERVER, ShoppingList},
-};
+use e2e::{Role, run_test, shopping_list::ON_SERVER};
 
-use super::{check_no_error, serve, start};
+use super::{check_no_error, serve, start, start_phone};
 use crate::relay::{RECORD_PATHS, wait_for_direct_paths};
 
 const SENTENCE: &str = "Bitter orange marmalade, the one with the thick peel <b>and no other</b>";
@@ -16,8 +13,7 @@ const WORD: &str = "Donaudampfschifffahrtsgesellschaftskapitänsfrühstücksbrö
 fn a_phone_and_a_desktop_edit_one_list_that_passes_inspection() -> Result<()> {
     run_test(async |testbed| {
         let server = serve(testbed).await?;
-        let phone = testbed.player_with_profile(Engine::Chromium, "Ana", Device::Phone).await?;
-        let ana = ShoppingList(phone);
+        let ana = start_phone(testbed, "Ana").await?;
         let ben = start(testbed, "Ben").await?;
         let link = ana.open(server.address()).await?;
         ana.wait_for_text("Nothing to buy").await?;

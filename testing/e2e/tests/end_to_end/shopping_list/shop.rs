@@ -4,7 +4,7 @@ use std::fs;
 
 use anyhow::{Context, Result, ensure};
 use e2e::{
-    Device, Engine, FlakyProxy, Role, run_test,
+    FlakyProxy, Role, run_test,
     shopping_list::{ON_DEVICE, ON_SERVER, ShoppingList},
     wait::{Poll, until, until_page},
 };
@@ -12,7 +12,7 @@ use e2e::{
 use super::{
     check_no_error,
     offline::{host_files, visit},
-    serve, start,
+    serve, start, start_phone,
 };
 use crate::networks::DENY_NETWORK;
 
@@ -171,16 +171,13 @@ fn a_shared_link_survives_a_messenger_and_new_lists_leave_the_old_one() -> Resul
         ensure!(ben.open(&escaped).await? == link, "the address was not repaired");
         ben.wait_for_items(&["tea"]).await?;
 
-        let mut lists = vec![(link, "tea")];
         for item in ["nails", "paint"] {
             ana.browser().click(Role::Button, "New list").await?;
             ana.wait_for_text("Nothing to buy").await?;
             ana.add(item).await?;
-            lists.push((ana.browser().address().await?, item));
         }
-        for (link, item) in lists {
-            let (_, key) = link.split_once('#').context("the link has no key")?;
-            ana.browser().click(Role::Link, &format!("List {}", &key[2..6])).await?;
+        for item in ["tea", "nails", "paint"] {
+            ana.browser().click(Role::Link, item).await?;
             ana.wait_for_items(&[item]).await?;
         }
         check_no_error(&ana).await
@@ -192,8 +189,7 @@ fn a_page_with_an_empty_storage_opens_a_pasted_link() -> Result<()> {
     run_test(async |testbed| {
         let server = serve(testbed).await?;
         let link = prepare(&visit(testbed, "Ana", server.address()).await?).await?;
-        let phone = testbed.player_with_profile(Engine::Chromium, "Ben", Device::Phone).await?;
-        let ben = ShoppingList(phone);
+        let ben = start_phone(testbed, "Ben").await?;
         let own = ben.open(server.address()).await?;
         let paste = async |text: &str| {
             ben.browser().fill(Role::Textbox, "Link to a list", text).await?;
