@@ -5,3 +5,4 @@ pub(super) mod first_presses;
 pub(super) mod pasted;
 pub(super) mod reach;
 pub(super) mod route;
+pub(super) mod typed_name;

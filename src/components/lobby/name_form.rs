@@ -9,7 +9,7 @@ use crate::components::shared::icon::{AFTER, BEFORE, icon_button};
 use crate::components::shared::mark::character;
 use crate::components::{use_device, use_words};
 use crate::text::Words;
-use crate::view_model::{Mood, Pasted, Route};
+use crate::view_model::{Mood, Pasted, Route, shortened_name};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct NameFormProps {
@@ -107,13 +107,32 @@ pub(super) struct NameFieldProps {
 pub(super) fn NameField(NameFieldProps { field, suggestion }: &NameFieldProps) -> Html {
     let words = use_words();
     let placeholder = use_device().suggested_name.map(|name| name.to_string());
+    let oninput = |event: InputEvent| {
+        // A new value would end the word that an input method is composing. `onchange` cuts such a word later.
+        if !event.is_composing() {
+            cut_long_name(&event.target_unchecked_into());
+        }
+        accept_again(event);
+    };
+    let onchange = |event: Event| cut_long_name(&event.target_unchecked_into());
     html! {
         <label class="named">
             <span>{ words.your_name() }</span>
             <input ref={field} type="text" name="name" ~defaultValue={suggestion.to_string()} {placeholder}
                 aria-label={words.your_name()} autocomplete="nickname" spellcheck="false" dir="auto"
-                onfocus={select_suggestion} oninput={accept_again} />
+                onfocus={select_suggestion} {oninput} {onchange} />
         </label>
+    }
+}
+
+/// Cuts a text that is too long for a name, and leaves the caret in its place.
+fn cut_long_name(field: &HtmlInputElement) {
+    let Some(name) = shortened_name(&field.value()) else { return };
+    let caret = field.selection_start();
+    field.set_value(&name);
+    if let Ok(Some(caret)) = caret {
+        // This throws only for a field without text, such as a checkbox.
+        let _ = field.set_selection_range(caret, caret);
     }
 }
 

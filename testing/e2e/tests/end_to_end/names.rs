@@ -1,7 +1,7 @@
 //! Names as people write them, and links in the field for a name.
 
 use anyhow::{Result, ensure};
-use e2e::{Role, round_length, run_test, start_match};
+use e2e::{Device, Role, round_length, run_test, start_match};
 
 const SCOTLAND: &str = "🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}";
 
@@ -50,5 +50,21 @@ fn a_link_in_place_of_a_name_leads_to_its_game_and_a_wrong_letter_is_pointed_out
         let (right, last) = link.split_at(link.len() - 1);
         cid.request_to_join(&format!("{right}{}", if last == "0" { 1 } else { 0 })).await?;
         cid.failure().await?.wait_for_heading("This link may be mistyped").await
+    })
+}
+
+#[test]
+fn a_long_name_is_cut_while_it_is_typed() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        ana.open_landing_page().await?;
+        ana.wait_for_all_parts().await?;
+
+        ana.browser().fill(Role::Textbox, "Your name", "Ana").await?;
+        ana.browser().type_characters("stasia Wolkenstein-Rodenegg").await?;
+
+        let name = ana.browser().find(Role::Textbox, "Your name").await?.value().await?;
+        ensure!(name == "Anastasia Wolkenstei", "the field has “{name}”");
+        Ok(())
     })
 }

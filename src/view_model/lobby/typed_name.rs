@@ -1,0 +1,44 @@
+//! Keeps the text in the field for a name as short as the name that will be saved.
+
+use seesaw_protocol::limits::NAME_CHARS;
+use seesaw_protocol::name::Name;
+
+use super::pasted::Pasted;
+
+/// The text that replaces one which is too long for a name. `None` if the text fits, or is a link. The field has no
+/// `maxlength`, which would cut a pasted link, and would count an emoji twice.
+pub(crate) fn shortened_name(text: &str) -> Option<String> {
+    let text = text.trim();
+    if text.chars().count() <= NAME_CHARS || Pasted::in_place_of_name(text).is_some() {
+        return None;
+    }
+    let name = Name::clean(text).ok()?.to_string();
+    // Some flags are typed with more characters than a name needs for them.
+    (name != text).then_some(name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_is_cut_as_it_is_typed() {
+        assert_eq!(shortened_name("Maximiliana Wolfgangs").unwrap(), "Maximiliana Wolfgang");
+        assert_eq!(shortened_name(&"🦊".repeat(21)).unwrap(), "🦊".repeat(20));
+    }
+
+    #[test]
+    fn a_name_that_fits_and_a_link_stay_as_they_are() {
+        let scotland = "🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}";
+        for text in [
+            "Ana ",
+            "Maximiliana Wolfgang",
+            &"🦊".repeat(20),
+            &format!("Alexander Bell {scotland} "),
+            "https://seesaw.example/pl",
+            "seesaw.example/#0123456789abcdefghjkmnpq",
+        ] {
+            assert_eq!(shortened_name(text), None, "{text}");
+        }
+    }
+}
