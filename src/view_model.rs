@@ -40,7 +40,7 @@ pub(crate) use results::finished_round::FinishedRound;
 pub(crate) use results::goal::{Goal, goal};
 pub(crate) use results::progress::{Achievement, Progress, heavier_side, paces, recent_after};
 pub(crate) use results::ranking::{
-    Feat, Row, better_first, feat, omitted_on_display, ranking, standing,
+    Feat, Row, better_first, feat, omitted_on_display, ranking, rows_of_scorecard, standing,
 };
 pub(crate) use results::scorecard::{Entry, Scorecard};
 pub(crate) use round::canvas;

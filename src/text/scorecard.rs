@@ -8,6 +8,9 @@ use super::Words;
 use super::number::{is_rounded, team_numbers};
 use crate::view_model::{Entry, Scorecard};
 
+/// The most rounds whose points get a plus sign. In a longer table the signs would make the type too small for a phone.
+const ROUNDS_WITH_SIGN: usize = 5;
+
 /// A number in a row of the scorecard.
 #[derive(Debug, Default)]
 pub(crate) struct Cell {
@@ -58,7 +61,8 @@ impl ScorecardText<'_> {
         if !self.shows_points() {
             return entries.map(|entry| cell(entry, |it| it.score.to_string())).collect();
         }
-        let rounds = entries.map(|entry| cell(entry, |it| format!("+{}", it.points)));
+        let sign = if entries.len() <= ROUNDS_WITH_SIGN { "+" } else { "" };
+        let rounds = entries.map(|entry| cell(entry, |it| format!("{sign}{}", it.points)));
         rounds.chain([Cell { number: player.points.to_string(), ..Cell::default() }]).collect()
     }
 

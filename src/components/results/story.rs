@@ -107,11 +107,11 @@ fn players(words: &Words, snapshot: &Snapshot, rows: &[Row<'_>]) -> Vec<Html> {
 }
 
 fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>) -> Html {
-    let &Row { player, place, number, gain, is_near } = row;
+    let &Row { player, place, number, gain, is_essential, .. } = row;
     let mood = if place == 1 && number > 0 { Mood::Glad } else { Mood::Calm };
     html! {
         <li key={player.id.to_bits()} data-colour={u8::from(player.colour).to_string()}
-            data-me={(player.id == snapshot.me).then_some("")} data-near={is_near.then_some("")}
+            data-me={(player.id == snapshot.me).then_some("")} data-essential={is_essential.then_some("")}
             data-player-name={player.name.to_string()}>
             <span class="rank">{ place }</span>
             <div class="figure">{ character(player.colour, mood) }{ floating(player.id) }</div>
@@ -132,7 +132,7 @@ fn teams(words: &Words, snapshot: &Snapshot, per_head: [u64; 2]) -> Vec<Html> {
         let at = team as usize;
         let characters = characters_of_team(snapshot, team, per_head[at] > per_head[1 - at]);
         html! {
-            <li key={at} data-team={at.to_string()} data-me={(own == Some(team)).then_some("")} data-near="">
+            <li key={at} data-team={at.to_string()} data-me={(own == Some(team)).then_some("")} data-essential="">
                 <span class="name">{ words.team_name(team) }</span>
                 <div class="figure">{ characters }</div>
                 <strong>{ &numbers[at] }</strong>

@@ -3,6 +3,7 @@
 use game::team::Team;
 use game::twist::Rule;
 use game::{Direction, Phase, PlayerSnapshot, Snapshot, order};
+use seesaw_protocol::id::PlayerId;
 
 use super::facts::{self, Best};
 use crate::view_model::shared::place;
@@ -12,6 +13,9 @@ const ROWS: usize = 8;
 
 /// The same on a display, where nobody can open the table of all scores.
 const ROWS_ON_DISPLAY: usize = 12;
+
+/// How many of the best players a table lists on every screen.
+const LEADERS: usize = 3;
 
 /// The minimum number of unmatched presses that a player is told about.
 const WASTED: u64 = 5;
@@ -26,21 +30,41 @@ pub(crate) struct Row<'snapshot> {
     pub(crate) number: u64,
     /// The points that the round has brought, in a list of points.
     pub(crate) gain: Option<u64>,
-    /// Whether this is one of the three rows that a phone shows: the leader's, this player's and the nearest rival's.
+    /// Whether this is one of the three rows in a phone's line-up: the leader's, this player's and the nearest rival's.
     pub(crate) is_near: bool,
+    /// Whether a table has this row on every screen: it is one of the first three players, or this player.
+    pub(crate) is_essential: bool,
 }
 
 /// The best players of a round, or on the podium those of the match, and this player in any case.
 pub(crate) fn ranking(snapshot: &Snapshot) -> Vec<Row<'_>> {
     let ranked = snapshot.players.iter().filter(|player| player.rank > 0);
-    let rows = ranked.map(|player| Row {
+    let rows: Vec<_> = ranked.map(|player| row_by_rank(player, snapshot)).collect();
+    let leaders = first_players(&rows);
+    shortened(rows, &leaders, snapshot)
+}
+
+/// The rows of the table of a match's rounds. The match's first three players are among them, even if they have missed
+/// the last round. The order is that of [`ranking`], because the order of the match would give away the podium.
+pub(crate) fn rows_of_scorecard(snapshot: &Snapshot) -> Vec<Row<'_>> {
+    let in_match = |player: &PlayerSnapshot| snapshot.result.player(player.id);
+    let players = snapshot.players.iter().filter(|player| in_match(player).is_some());
+    let rows: Vec<_> = players.map(|player| row_by_rank(player, snapshot)).collect();
+
+    let mut by_place = rows.clone();
+    order::sort_by_key(&mut by_place, |row| in_match(row.player).map(|it| it.place));
+    shortened(rows, &first_players(&by_place), snapshot)
+}
+
+fn row_by_rank<'a>(player: &'a PlayerSnapshot, snapshot: &Snapshot) -> Row<'a> {
+    Row {
         player,
         place: player.rank as usize,
         number: place::score(player, snapshot),
         gain: None,
         is_near: false,
-    });
-    shortened(rows.collect(), snapshot)
+        is_essential: false,
+    }
 }
 
 /// The best players of the match by their points, and this player in any case. `None` between teams, where points
@@ -59,11 +83,13 @@ pub(crate) fn standing(snapshot: &Snapshot) -> Option<Vec<Row<'_>>> {
             number: in_match.standing.points,
             gain: in_round.map(|it| it.points).filter(|&gain| gain > 0),
             is_near: false,
+            is_essential: false,
         })
     };
     let mut rows: Vec<_> = snapshot.players.iter().filter_map(row).collect();
     order::sort_by_key(&mut rows, |row| row.place);
-    Some(shortened(rows, snapshot))
+    let leaders = first_players(&rows);
+    Some(shortened(rows, &leaders, snapshot))
 }
 
 /// How many players are missing from the list that a display shows on a result or beside the podium.
@@ -83,17 +109,30 @@ pub(crate) const fn better_first([left, right]: [u64; 2]) -> [Team; 2] {
     if right > left { [Team::Right, Team::Left] } else { Team::ALL }
 }
 
-/// At most [`ROWS`] or [`ROWS_ON_DISPLAY`] rows, among them this player's and the one above it.
-fn shortened<'a>(mut rows: Vec<Row<'a>>, snapshot: &Snapshot) -> Vec<Row<'a>> {
+fn first_players(rows: &[Row<'_>]) -> Vec<PlayerId> {
+    rows.iter().take(LEADERS).map(|row| row.player.id).collect()
+}
+
+/// At most [`ROWS`] or [`ROWS_ON_DISPLAY`] rows, among them those of the `leaders`, this player's and the one above it.
+fn shortened<'a>(
+    mut rows: Vec<Row<'a>>,
+    leaders: &[PlayerId],
+    snapshot: &Snapshot,
+) -> Vec<Row<'a>> {
     let mine = rows.iter().position(|row| row.player.id == snapshot.me).unwrap_or(0).max(2);
     for (at, row) in rows.iter_mut().enumerate() {
         row.is_near = at == 0 || at + 1 == mine || at == mine;
+        row.is_essential = row.player.id == snapshot.me || leaders.contains(&row.player.id);
     }
+
     let is_display = snapshot.player(snapshot.me).is_none();
     let limit = if is_display { ROWS_ON_DISPLAY } else { ROWS };
-    let others = if mine < limit { limit } else { limit - 2 };
-    let shown = (0..).zip(rows).filter(|(at, row)| *at < others || row.is_near);
-    shown.map(|(_, row)| row).collect()
+    while rows.len() > limit
+        && let Some(last_spare) = rows.iter().rposition(|row| !row.is_near && !row.is_essential)
+    {
+        rows.remove(last_spare);
+    }
+    rows
 }
 
 /// A notable fact about a player's round.
@@ -152,13 +191,11 @@ pub(crate) fn feat(
 
 #[cfg(test)]
 mod tests {
-    use seesaw_protocol::id::PlayerId;
-
     use super::*;
     use crate::view_model::tests::{podium_after, snapshot};
 
     #[test]
-    fn a_phone_shows_the_winner_the_nearest_rival_and_its_own_player() {
+    fn a_phones_line_up_has_the_winner_the_nearest_rival_and_its_own_player() {
         let mut snapshot = snapshot(&(0..20).map(|at| ("Ana", 99 - at)).collect::<Vec<_>>());
         for (me, near) in [(0, [0, 1, 2]), (2, [0, 1, 2]), (7, [0, 6, 7]), (15, [0, 14, 15])] {
             snapshot.me = PlayerId::from_random(me);
@@ -167,6 +204,46 @@ mod tests {
             assert_eq!(shown.collect::<Vec<_>>(), near.to_vec());
             assert_eq!(rows.len(), ROWS);
         }
+    }
+
+    /// The numbers of the players whose rows a phone shows.
+    fn essential(rows: &[Row<'_>]) -> Vec<u64> {
+        rows.iter().filter(|row| row.is_essential).map(|row| row.player.id.to_bits()).collect()
+    }
+
+    #[test]
+    fn every_table_has_the_first_three_and_the_reader() {
+        let scores: Vec<u64> = (0..20).map(|at| 99 - at).collect();
+        let players = snapshot(&scores.iter().map(|&it| ("Ana", it)).collect::<Vec<_>>());
+        let mut podium = podium_after(players, &[&scores, &scores]);
+        for (me, expected) in [(1, &[0, 1, 2][..]), (3, &[0, 1, 2, 3]), (15, &[0, 1, 2, 15])] {
+            podium.me = PlayerId::from_random(me);
+            let phase = Phase::Result { winners: Vec::new(), last: false };
+            let result = Snapshot { phase, ..podium.clone() };
+
+            for rows in [ranking(&podium), rows_of_scorecard(&podium), standing(&result).unwrap()] {
+                assert_eq!(essential(&rows), expected);
+                assert_eq!(rows.len(), ROWS);
+            }
+        }
+    }
+
+    #[test]
+    fn the_last_result_lists_a_leader_and_a_reader_who_have_missed_its_round() {
+        let first_round = [[1; 10].as_slice(), &[2, 90]].concat();
+        let last_round: Vec<u64> = (0..10).map(|at| 10 - at).collect();
+        let mut result = podium_after(snapshot(&[("Ana", 0); 12]), &[&first_round, &last_round]);
+        result.phase = Phase::Result { winners: Vec::new(), last: true };
+        result.me = PlayerId::from_random(10);
+        for (rank, player) in (1..).zip(&mut result.players) {
+            player.rank = if rank <= 10 { rank } else { 0 };
+        }
+
+        let rows = rows_of_scorecard(&result);
+
+        assert_eq!(result.result.winners, [PlayerId::from_random(11)]);
+        assert_eq!(essential(&rows), [0, 1, 10, 11]);
+        assert_eq!(rows.len(), ROWS);
     }
 
     #[test]

@@ -9,7 +9,7 @@ const fn hundredths(letter: char) -> u32 {
     match letter {
         // Combining accents, and the marks around a name that is written from right to left.
         '\u{300}'..='\u{36f}' | '\u{2068}' | '\u{2069}' => 0,
-        ' ' | '.' | ',' | '·' | 'I' | 'i' | 'j' | 'l' => 28,
+        ' ' | '\u{202f}' | '.' | ',' | '·' | 'I' | 'i' | 'j' | 'l' => 28,
         'f' | 'r' | 't' | '(' | ')' | '-' => 45,
         'm' | 'w' => 85,
         'M' | 'W' => 100,

@@ -4,6 +4,7 @@ use anyhow::{Result, ensure};
 use e2e::{Device, Player, Role, Viewport, round_length, run_test, start_match};
 
 const SMALL: Viewport = Viewport { width: 360, height: 640, touch: true };
+const SMALLEST: Viewport = Viewport { width: 320, height: 568, touch: true };
 
 /// The texts of the buttons and rows that overlap the place of the rest.
 const COVERED_BY_REST: &str = "const rest = document.querySelector('.rest')?.getBoundingClientRect();
@@ -309,4 +310,89 @@ fn a_small_phone_with_its_browsers_bars_keeps_its_menu_its_seesaw_and_play_again
         ensure!(window == 449, "the window is {window} px high");
         check_in_view(ana, &[".main-action .primary"]).await
     })
+}
+
+#[test]
+fn the_smallest_phone_shows_three_players_of_a_team() -> Result<()> {
+    /// Copies stand in for four more browsers. Returns how many pixels of each team are out of sight.
+    const FILL: &str = "return [...document.querySelectorAll('[data-team] .crowd')].map(team => {
+        team.append(...[0, 1].map(() => team.firstElementChild.cloneNode(true)));
+        team.dataset.size = 1;
+        return team.scrollHeight - team.clientHeight;
+    })";
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let ben = testbed.player("Ben", Device::Phone).await?;
+        let players @ [ana, _] = &[ana, ben];
+        e2e::gather_in_lobby(players).await?;
+        ana.lobby().await?.choose_more("Two teams").await?;
+        for player in players {
+            player.browser().set_viewport(SMALLEST).await?;
+            player.browser().find(Role::Button, "Change team").await?;
+
+            let hidden: [u32; 2] = player.browser().script(FILL, vec![]).await?;
+
+            ensure!(hidden == [0; 2], "{player:?} can't see {hidden:?} px of the teams");
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn the_question_about_a_removal_leaves_the_countdown_in_view() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let ben = testbed.player("Ben", Device::Desktop).await?;
+        let players @ [ana, ben] = &[ana, ben];
+        e2e::gather_in_lobby(players).await?;
+        ana.browser().set_viewport(SMALL).await?;
+        ana.lobby().await?.choose(2, round_length::FEW_PRESSES).await?;
+        ana.lobby().await?.choose_more("8 s").await?;
+        ana.lobby().await?.start().await?;
+        e2e::wait_for_round(players).await?;
+        ben.press_alternately(1).await?;
+        ana.result().await?;
+
+        ana.browser().open_menu().await?;
+        ana.browser().click(Role::Button, "Manage Ben").await?;
+        ana.browser().click(Role::Button, "Remove").await?;
+        ana.browser().find(Role::Button, "Cancel").await?;
+
+        let parts = [".menu .deadline p", ".menu .deadline button", ".question :last-child"];
+        check_in_view(ana, &parts).await?;
+        ana.inspect("5-question-about-a-removal").await
+    })
+}
+
+mod slow {
+    use super::*;
+
+    #[test]
+    fn a_phones_table_of_nine_rounds_has_readable_type() -> Result<()> {
+        /// The size of the table's type, and how far the table scrolls sideways.
+        const TABLE: &str = "const card = document.querySelector('.scorecard');
+        return [parseFloat(getComputedStyle(card.firstElementChild).fontSize), card.scrollWidth - card.clientWidth]";
+        run_test(async |testbed| {
+            let ana = testbed.player("Ana", Device::Phone).await?;
+            let ben = testbed.player("Ben", Device::Desktop).await?;
+            let players @ [ana, ben] = &[ana, ben];
+            e2e::gather_in_lobby(players).await?;
+            ana.lobby().await?.choose_party_without_mix().await?;
+            start_match(players, 9, 5).await?;
+            ben.press_alternately(1).await?;
+            for round in 2..=9 {
+                ana.result().await?.next_round().await?;
+                ana.wait_for_text(&format!("Nobody scores in round {round}")).await?;
+            }
+            ana.result().await?.to_the_podium().await?;
+            ana.podium().await?;
+            ana.browser().set_viewport(SMALL).await?;
+
+            let (size, scroll): (f64, u32) = ana.browser().script(TABLE, vec![]).await?;
+
+            ensure!(size >= 12.0, "the type has {size} px");
+            ensure!(scroll == 0, "the table scrolls by {scroll} px");
+            ana.inspect("6-podium-of-nine-rounds").await
+        })
+    }
 }
