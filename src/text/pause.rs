@@ -197,6 +197,18 @@ mod tests {
     }
 
     #[test]
+    fn a_duel_with_an_open_menu_blames_neither_player() {
+        let mut duel = snapshot(&[("Star", 0), ("Heart", 0)]);
+        duel.phase = Phase::Result { winners: Vec::new(), last: true };
+        duel.next_in = Some(Duration::from_secs(35));
+        duel.awaits_host = true;
+
+        view_model::adapt_for_shared_screen(&mut duel);
+
+        assert_eq!(waiting_in_pause(&Words::english(), &duel).unwrap(), "Podium in 35 s");
+    }
+
+    #[test]
     fn the_settings_name_what_is_not_as_usual() {
         let words = &Words::english();
         let usual = Settings::default();

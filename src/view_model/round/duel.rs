@@ -97,6 +97,8 @@ impl Duellist {
 pub(crate) fn adapt_for_shared_screen(snapshot: &mut Snapshot) {
     snapshot.me = PlayerId::from_random(u64::MAX);
     snapshot.host = Some(snapshot.me);
+    // An open menu belongs to both players, so neither is named as the host who keeps the other waiting.
+    snapshot.awaits_host = false;
 }
 
 /// Whether a player has pressed both sides in the lobby, which signals readiness for a duel.
