@@ -267,7 +267,11 @@ impl App {
         {
             enter_game(game, &Identity::fresh(Opening::Join, person::suggestion()));
         }
-        self.follow_address(ctx)
+        let has_changed = self.follow_address(ctx);
+        if is_named && let Some(newcomer) = &mut self.newcomer {
+            newcomer.give_profile(person::suggestion());
+        }
+        has_changed
     }
 
     /// Enters the game whose host has answered a knock with `invitation`.

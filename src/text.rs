@@ -49,8 +49,9 @@ use crate::view_model::{self, GameMode, News};
 
 pub(crate) use attendance::{status, who_has_joined, who_is_ready, without_host};
 pub(crate) use failure::{
-    Failure, Remedy, failure, failure_of, failure_of_knock, lab_not_loaded, no_server, no_web_rtc,
-    not_loaded, unanswered_code, unreadable_challenge, wrong_link,
+    Failure, Remedy, failure, failure_of, failure_of_knock, failure_of_knock_after_removal,
+    lab_not_loaded, no_server, no_web_rtc, not_loaded, unanswered_code, unreadable_challenge,
+    wrong_link,
 };
 pub(crate) use keys::Keys;
 pub(crate) use language::{
@@ -317,7 +318,10 @@ mod tests {
         snapshot.phase = Phase::Result { winners: vec![snapshot.me], last: false };
         snapshot.next_in = Some(Duration::from_secs(8));
         let round = news(words, News::RoundOver { won: true }, &snapshot, GameMode::Online);
-        assert_eq!(round, "Ana wins round 1. Your score is 4, place 1. Standings: Ana 7, Ben 0.");
+        assert_eq!(
+            round,
+            "Ana wins round 1. Your score is 4, place 1. Standings: Ana\u{a0}(7), Ben\u{a0}(0)."
+        );
         assert_eq!(pause_end(words, &snapshot).unwrap(), "Next round in 8 s.");
         snapshot.next_in = None;
         assert_eq!(pause_end(words, &snapshot), None);
@@ -325,7 +329,7 @@ mod tests {
         let over = news(words, News::MatchOver { won: true }, &snapshot, GameMode::Online);
         assert_eq!(
             over,
-            "Ana wins the match. You have 7 points, place 1. Standings: Ana 7, Ben 0."
+            "Ana wins the match. You have 7 points, place 1. Standings: Ana\u{a0}(7), Ben\u{a0}(0)."
         );
         snapshot.players[0].points = 1;
         for (code, expected) in [("en", " 1 point,"), ("de", " 1 Punkt,"), ("es", " 1 punto,")] {

@@ -55,6 +55,8 @@ pub(super) struct Newcomer {
     token: String,
     /// The profile that is offered if another tab has a player.
     second_player: Profile,
+    /// The profile that the person has given before arriving here, if none of the browser's players has its name.
+    given_profile: Option<Profile>,
     _storage: EventListener,
 }
 
@@ -74,6 +76,7 @@ impl Newcomer {
             has_lost_player: false,
             token,
             second_player: person::second_player(),
+            given_profile: None,
             _storage: browser::when_storage_changes(move || on_storage.emit(Msg::StorageChanged)),
         }
     }
@@ -108,7 +111,22 @@ impl Newcomer {
 
     /// The profile that the form offers in place of the device's own, if another tab has a player.
     pub(super) fn second_player(&self) -> Option<&Profile> {
+        if self.given_profile.is_some() {
+            return None;
+        }
         self.players.likeliest().and(Some(&self.second_player))
+    }
+
+    /// Takes the profile that the person has given together with the link or the code.
+    pub(super) fn give_profile(&mut self, profile: Profile) {
+        if !has_player_named(self.game, &profile.name) {
+            self.given_profile = Some(profile);
+        }
+    }
+
+    /// The profile of the new player as whom the person can join without a further form.
+    pub(super) const fn given_profile(&self) -> Option<&Profile> {
+        self.given_profile.as_ref()
     }
 
     /// Takes the character that the person has chosen for the second player.
@@ -116,10 +134,12 @@ impl Newcomer {
         self.second_player.colour = colour;
     }
 
-    /// Goes on as this browser's player without asking, if there is only one and no window shows it.
+    /// Goes on as this browser's player without asking, if there is only one and no window shows it. A person who has
+    /// given another name is asked.
     pub(super) fn resume(&mut self) {
         if let [only] = self.players.all()
             && identity::has_unseen_player(self.game)
+            && self.given_profile.is_none()
         {
             self.take_over(only.token.clone());
         }
@@ -163,7 +183,11 @@ pub(super) fn host_of_lobby(game: RoomId) -> Option<String> {
 
 /// Whether a person who has already given a name must still choose between this browser's player and a new one.
 pub(super) fn must_choose(game: RoomId, name: &Name) -> bool {
-    identity::all_parked(game).any(|player| player.identity.profile.name == *name)
+    has_player_named(game, name)
         || host_of_lobby(game)
             .map_or_else(|| identity::has_unseen_player(game), |host| host == name.as_str())
+}
+
+fn has_player_named(game: RoomId, name: &Name) -> bool {
+    identity::all_parked(game).any(|player| player.identity.profile.name == *name)
 }

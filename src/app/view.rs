@@ -202,6 +202,15 @@ impl App {
             None => (&self.suggestion, words.join()),
         };
         let offers = self.newcomer.as_ref().map_or_else(Vec::new, |it| offers(ctx, it.players()));
+        if let Some(given) = self.newcomer.as_ref().and_then(Newcomer::given_profile) {
+            let profile = given.clone();
+            let onclick = link.callback(move |_| Msg::Named(profile.clone()));
+            return html! {
+                <Join title={words.join_the_game()} colour={given.colour} {hint} {offers}>
+                    <button class="primary" {onclick}>{ text::fill(words.join_as(), &[&text::isolated(&given.name)]) }</button>
+                </Join>
+            };
+        }
         // A host who opens the link of their own lobby is trying the game alone. Anybody else mostly wants to go on.
         let continues_by_default = matches!(other_tab, Some(OtherTab::Silent | OtherTab::Plays));
         let returning =

@@ -39,6 +39,8 @@ pub(crate) enum Msg {
     KeyOpened { game: RoomId, identity: Identity, keys: Option<KeyPair> },
     /// The host has answered the knock of [`State::Knocking`] with yes.
     Admitted,
+    /// The person whose player was removed asks the host to be let in again.
+    AskAfterRemoval,
     /// Another tab wants to continue as this tab's player.
     PlayerRequested,
     /// The person starts the round of a challenge with this profile.
@@ -133,6 +135,7 @@ impl JoinFlow {
                 let State::Knocking { invitation, .. } = state else { return };
                 *state = enter_as_player(invitation.room, callbacks);
             }
+            Msg::AskAfterRemoval => self.knock_after_removal(),
             Msg::PlayerRequested => {
                 log::info!("the player continues in another tab");
                 let previous = core::mem::replace(state, State::MovedToOtherTab);
@@ -167,11 +170,25 @@ impl JoinFlow {
         {
             return;
         }
+        self.replace_identity(game, person::suggestion());
+        self.state = enter_as_player(game, &self.callbacks);
+    }
+
+    /// Asks the host to admit a new player with the name and the character of the removed one.
+    fn knock_after_removal(&mut self) {
+        let Some(playing) = self.playing() else { return };
+        let Some(invitation) = address::invitation() else { return };
+        let profile = Profile::new(playing.profile().name.clone(), playing.profile().colour);
+        self.replace_identity(invitation.room, profile.clone());
+        self.state = State::Knocking { invitation, profile };
+    }
+
+    /// Ends the session, and stores a new identity in place of the session's.
+    fn replace_identity(&mut self, game: RoomId, profile: Profile) {
         // The session saves itself when it is dropped, so it must be gone before the tab forgets it.
         self.state = State::NoIdentity;
         identity::forget(game);
-        Identity::fresh(Opening::Join, person::suggestion()).save(game);
-        self.state = enter_as_player(game, &self.callbacks);
+        Identity::fresh(Opening::Join, profile).save(game);
     }
 
     /// The name under which this page's scores are stored; `None` in a duel, which stores none.

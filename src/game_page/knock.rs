@@ -6,7 +6,6 @@ use log::Level;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::profile::Profile;
-use seesaw_room::Connection;
 use yew::prelude::*;
 
 use super::copy_details::CopyDetailsAfterWait;
@@ -97,7 +96,8 @@ impl Component for KnockPage {
         let code = self.knocker.side().code();
         if let Some(failure) = self.failure(*target) {
             let on_remedy = ctx.link().callback(Msg::RemedyChosen);
-            return html! { <Failed {failure} {code} is_retrying={self.is_knocking()} {on_remedy} /> };
+            let typed_code = matches!(target, KnockTarget::Code(_)).then_some(code);
+            return html! { <Failed {failure} code={typed_code} is_retrying={self.is_knocking()} {on_remedy} /> };
         }
         let is_heard = self.knocker.side().answer() != Answer::NotYet;
         let on_cancel = on_leave.reform(|_| ());
@@ -132,15 +132,7 @@ impl KnockPage {
         let words = text::current_language().words();
         let answer = self.knocker.side().answer();
         if let KnockTarget::AfterRemoval(_) = target {
-            // This person has typed no code, so there is none to correct.
-            let absent_host = text::failure_of(words, Connection::HostAbsent, true, None);
-            return match answer {
-                Answer::Unknown => Some(absent_host),
-                Answer::Refused => {
-                    Some(Failure { problem: words.you_were_removed(), ..absent_host })
-                }
-                _ => text::failure_of_knock(words, answer, online::is_online()),
-            };
+            return text::failure_of_knock_after_removal(words, answer, online::is_online());
         }
         if answer == Answer::Unknown && self.is_knocking() {
             return Some(text::unanswered_code(words));

@@ -239,6 +239,13 @@ impl GamePage {
                     </Join>
                 };
             }
+            // A practice or a duel contacts nobody while it starts.
+            State::Playing(playing)
+                if playing.shown().mode() != GameMode::Online
+                    && playing.shown().page() == Page::Connecting =>
+            {
+                return html! { <Connecting status={words.loading_game()} /> };
+            }
             State::Playing(playing) => {
                 return match playing.shown().view() {
                     None => connecting(words.reaching_server()),
@@ -309,9 +316,11 @@ fn connecting(status: &'static str) -> Html {
 
 fn failure_page(ctx: &Context<GamePage>, failure: Failure) -> Html {
     let on_leave = ctx.props().on_leave.clone();
+    let on_ask = ctx.link().callback(|()| Msg::JoinFlow(Layer::Game, entry::Msg::AskAfterRemoval));
     let on_remedy = move |remedy| match remedy {
         // After a reload the tab enters the game again, as the same player.
         Remedy::TryAgain | Remedy::Reload => address::reload(),
+        Remedy::AskHost => on_ask.emit(()),
         Remedy::StartNew | Remedy::Back | Remedy::OtherCode => on_leave.emit(()),
         // These remedies are rendered as hyperlinks, which the browser follows by itself.
         Remedy::Practise | Remedy::Duel => {}

@@ -589,7 +589,7 @@ async fn a_result_names_the_winner_and_what_was_won() {
     assert_eq!(result.root.query_selector_all("tbody tr").unwrap().length(), 2);
     assert_eq!(
         result.attribute("[role='img']", "aria-label").as_deref(),
-        Some("Score, second by second; 10 s: Ben 4; 15 s: Ben 4")
+        Some("Score, second by second; 10 s: Ben\u{a0}(4); 15 s: Ben\u{a0}(4)")
     );
     assert_eq!(result.root.query_selector_all(".plot [data-colour]").unwrap().length(), 2);
     assert_eq!(result.text(".actions button"), "Next round");

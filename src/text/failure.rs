@@ -13,6 +13,8 @@ pub(crate) enum Remedy {
     TryAgain,
     /// Load the page again.
     Reload,
+    /// Ask the host to be let in again after a removal.
+    AskHost,
     /// Start a new game.
     StartNew,
     /// Go back to the landing page.
@@ -32,6 +34,7 @@ impl Remedy {
         match self {
             Self::TryAgain => words.try_again(),
             Self::Reload => words.reload(),
+            Self::AskHost => words.ask_to_return(),
             Self::StartNew => words.start_a_new_game(),
             Self::Back => words.go_back(),
             Self::OtherCode => words.other_code(),
@@ -112,6 +115,22 @@ pub(crate) fn failure_of_knock(words: &Words, answer: Answer, is_online: bool) -
     Some(Failure::new(problem, &[Remedy::OtherCode, Remedy::TryAgain]))
 }
 
+/// As [`failure_of_knock`], for a person who asks to be let in again after a removal, and so has typed no code.
+#[must_use]
+pub(crate) fn failure_of_knock_after_removal(
+    words: &Words,
+    answer: Answer,
+    is_online: bool,
+) -> Option<Failure> {
+    let (problem, remedies): (_, &[Remedy]) = match answer {
+        // The knock goes to the code of the link, which the host gives up together with the link.
+        Answer::Unknown => (words.unanswered_link(), &[Remedy::OtherCode, Remedy::TryAgain]),
+        Answer::Refused => (words.not_let_back_in(), &[Remedy::TryAgain, Remedy::StartNew]),
+        _ => return failure_of_knock(words, answer, is_online),
+    };
+    Some(Failure::new(problem, remedies))
+}
+
 /// The failure of a snapshot. While the host is absent, the page goes on looking for it.
 #[must_use]
 pub(crate) fn failure_of(
@@ -146,7 +165,7 @@ pub(crate) fn failure(words: &Words, ending: Ending, is_online: bool) -> Failure
         Ending::ServerUnreachable => (words.server_unreachable(), &[TryAgain, Practise]),
         Ending::NoRoute => (words.no_route(), &[TryAgain, StartNew]),
         Ending::Version { .. } => (words.version(), &[Reload]),
-        Ending::Removed => (words.you_were_removed(), &[StartNew]),
+        Ending::Removed => (words.you_were_removed(), &[Remedy::AskHost, StartNew]),
         Ending::Full => (words.full(), &[TryAgain, StartNew]),
         Ending::Closed => (words.closed(), &[TryAgain, StartNew]),
         Ending::Uninvited => (words.uninvited(), &[StartNew]),

@@ -45,6 +45,12 @@ pub(crate) fn isolated(name: &Name) -> String {
     }
 }
 
+/// A name and its number. The brackets keep the two apart, because a name such as "Bot 2" ends in a digit.
+#[must_use]
+pub(super) fn with_number(name: &str, number: u64) -> String {
+    fill_in("{0}\u{a0}({1})", &[name], &[number])
+}
+
 /// The characters of a name, normalised so that names that look alike compare equal.
 fn look(name: &Name) -> impl Iterator<Item = char> {
     let is_unseen =

@@ -5,6 +5,7 @@ use game::{Phase, PlayerSnapshot, Snapshot};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::profile::Colour;
 
+use super::name::with_number;
 use super::number::{points, team_numbers};
 use super::{Words, fill, fill_in, joined, listing, name};
 use crate::view_model::canvas::Drawable;
@@ -18,11 +19,7 @@ const BEST: usize = 4;
 #[must_use]
 pub(crate) fn matches_won(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let winner = |&(player, wins): &(PlayerId, u8)| {
-        Some(fill_in(
-            "{0}\u{a0}{1}",
-            &[&name(words, snapshot, snapshot.player(player)?)],
-            &[wins.into()],
-        ))
+        Some(with_number(&name(words, snapshot, snapshot.player(player)?), wins.into()))
     };
     let winners: Vec<_> = snapshot.wins.iter().filter_map(winner).collect();
     (snapshot.match_no > 1 && !winners.is_empty())
@@ -302,7 +299,7 @@ mod tests {
         snapshot.match_no = 4;
         assert_eq!(
             matches_won(words, &snapshot).unwrap(),
-            "Matches won: Ben\u{a0}2 and Ana\u{a0}1"
+            "Matches won: Ben\u{a0}(2) and Ana\u{a0}(1)"
         );
     }
 

@@ -4,6 +4,7 @@ use game::{PlayerSnapshot, Snapshot};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::name::Name;
 
+use super::name::with_number;
 use super::place::names;
 use super::{Words, fill, fill_in, isolated, joined, listing, name, round_won};
 use crate::view_model::chart::Leader;
@@ -193,7 +194,8 @@ pub(crate) fn in_words(title: &str, mark: &str, leaders: &[Leader<'_>]) -> Strin
     let mut text = title.to_owned();
     for &Leader { mark: at, player, number } in leaders {
         let at = fill_in(mark, &[], &[at]);
-        text.push_str(&fill_in("; {0}: {1} {2}", &[&at, &isolated(&player.name)], &[number]));
+        let leader = with_number(&isolated(&player.name), number);
+        text.push_str(&fill("; {0}: {1}", &[&at, &leader]));
     }
     text
 }
@@ -309,7 +311,7 @@ mod tests {
             |mark, at: usize, number| Leader { mark, player: &snapshot.players[at], number };
         let leaders = [leader(5, 0, 12), leader(10, 1, 30)];
         let text = in_words("Score", words.after_seconds(), &leaders);
-        assert_eq!(text, "Score; 5 s: Ana 12; 10 s: Ben 30");
+        assert_eq!(text, "Score; 5 s: Ana\u{a0}(12); 10 s: Ben\u{a0}(30)");
     }
 
     #[test]

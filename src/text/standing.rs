@@ -4,6 +4,7 @@
 use game::party::RoundKind;
 use game::{Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 
+use super::name::with_number;
 use super::number::{points, team_numbers};
 use super::place::names;
 use super::show::final_rule;
@@ -54,7 +55,7 @@ pub(super) fn spoken_standings(words: &Words, snapshot: &Snapshot) -> Option<Str
     } else {
         for (index, row) in rows.iter().enumerate() {
             if index < LEADERS || row.player.id == snapshot.me {
-                entries.push(format!("{} {}", name(words, snapshot, row.player), row.number));
+                entries.push(with_number(&name(words, snapshot, row.player), row.number));
             }
         }
     }
@@ -190,7 +191,10 @@ mod tests {
             spoken_standings(&Words::english(), &Snapshot { phase, ..game.clone() })
         };
 
-        assert_eq!(spoken(false).unwrap(), "Standings: Cy 20, Ben 13, Eva 7, Ana 0.");
+        assert_eq!(
+            spoken(false).unwrap(),
+            "Standings: Cy\u{a0}(20), Ben\u{a0}(13), Eva\u{a0}(7), Ana\u{a0}(0)."
+        );
         assert_eq!(spoken(true), None);
     }
 

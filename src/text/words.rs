@@ -110,6 +110,8 @@ catalogue_with_groups! {
         join: "Join",
         /// In its place, if this browser has a player in the game.
         join_as_another: "Join as another player",
+        /// The same for a person who has already typed the name `{0}`.
+        join_as: "Join as {0}",
         /// Said to somebody who opens a game that another tab of this browser is in.
         in_another_tab: "This game is open in another tab. If you continue here, that tab stops playing.",
         /// The same if the other tab hosts the lobby.
@@ -144,6 +146,8 @@ catalogue_with_groups! {
         /// The key that removes the last character of a code.
         delete: "Delete",
         try_again: "Try again",
+        /// The button of a removed player.
+        ask_to_return: "Ask to join again",
         reload: "Reload",
         go_back: "Back",
         /// Said when the server has a newer version of the page.
@@ -630,6 +634,17 @@ catalogue_with_groups! {
             "You were removed",
             "The host removed you from this game."
         },
+        /// Said to a removed player who has asked to come back, if the host says no.
+        not_let_back_in: {
+            "You were removed",
+            "The host has not let you back in."
+        },
+        /// The same if nobody answers, which is so after the host has replaced the link.
+        unanswered_link: {
+            "The host may have replaced the link",
+            "Nobody answers at this link. Ask for the new link or code. If the link is still the same, try again \
+             when the host is back."
+        },
         full: {
             "The game is full",
             "The game has as many players as it can hold."
@@ -868,7 +883,7 @@ catalogue_with_groups! {
         /// The same for an equal player who is behind.
         wins_tie {
             wins_tie_by_balance: "level with {0}, but more even",
-            wins_tie_by_score: "level on points, but you scored {1} and {0} {2}",
+            wins_tie_by_score: "level on points, but you scored {1} and {0} only {2}",
         },
         /// Stands before the names of the spectators.
         also_watching: "Watching",

@@ -105,3 +105,21 @@ fn a_host_who_closed_the_page_comes_back_and_invites_a_latecomer() -> Result<()>
         ana.browser().find(Role::Button, "Copy link").await.map(drop)
     })
 }
+
+#[test]
+fn a_solo_round_never_says_that_it_reaches_a_server_or_a_host() -> Result<()> {
+    const RECORD: &str = "window.seen = new Set();
+        new MutationObserver(() => seen.add(document.querySelector('[data-layout=connecting]')?.textContent ?? ''))
+            .observe(document, { childList: true, subtree: true, characterData: true })";
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        ana.browser().add_preload_script(RECORD).await?;
+
+        ana.start_practice(1).await?;
+
+        let seen: String = ana.browser().script("return [...seen].join()", vec![]).await?;
+        ensure!(seen.contains("Loading the game"), "the page has said: {seen}");
+        ensure!(!seen.contains("server") && !seen.contains("host"), "the page has said: {seen}");
+        Ok(())
+    })
+}

@@ -51,6 +51,31 @@ fn a_removed_player_who_opens_the_link_in_a_new_tab_must_ask_the_host() -> Resul
 }
 
 #[test]
+fn a_removed_player_can_ask_again_and_is_told_of_a_replaced_link() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, pest] = &testbed.game(["Ana", "Pest"]).await?;
+        remove(ana, "Pest").await?;
+        pest.failure().await?;
+        pest.inspect("3-removed").await?;
+
+        pest.failure().await?.click("Ask to join again").await?;
+        ana.wait_for_text(ASKS_AGAIN).await?;
+        ana.browser().click(Role::Button, "Not now").await?;
+        pest.failure().await?.wait_for_text("The host has not let you back in").await?;
+        pest.failure().await?.click("Try again").await?;
+        ana.browser().click(Role::Button, "Let in").await?;
+        pest.lobby().await?.wait_for_players(&["Ana", "Pest"]).await?;
+
+        ana.lobby().await?.manage("Pest").await?;
+        ana.browser().click(Role::Button, "Remove and replace the link").await?;
+        ana.wait_for_announcement("The game has a new link").await?;
+        pest.failure().await?.click("Ask to join again").await?;
+        pest.failure().await?.wait_for_heading("The host may have replaced the link").await?;
+        pest.inspect("3-link-replaced-after-removal").await
+    })
+}
+
+#[test]
 fn a_browser_s_other_player_returns_unasked_after_a_removal() -> Result<()> {
     run_test(async |testbed| {
         let [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;

@@ -267,6 +267,33 @@ fn the_code_in_a_guests_second_window_makes_no_second_player_of_one_name() -> Re
     })
 }
 
+#[test]
+fn whoever_has_left_and_types_the_code_under_another_name_is_asked_who_joins() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, eve] = &testbed.game(["Ana", "Eve"]).await?;
+        let code = ana.lobby().await?.code().await?;
+        let return_as = async |name| {
+            eve.lobby().await?.leave().await?;
+            ana.lobby().await?.wait_for_players(&["Ana"]).await?;
+            eve.landing().await?.enter_code(name, &code).await?;
+            ana.browser().click(Role::Button, "Let in").await
+        };
+
+        return_as("Eve").await?;
+        ana.lobby().await?.wait_for_players(&["Ana", "Eve"]).await?;
+
+        return_as("Finn").await?;
+        wait_for_main_button(eve, "Join as Finn").await?;
+        eve.inspect("3-continue-or-join").await?;
+        eve.browser().click(Role::Button, "Continue here as Eve").await?;
+        ana.lobby().await?.wait_for_players(&["Ana", "Eve"]).await?;
+
+        return_as("Finn").await?;
+        press_main_button(eve, "Join as Finn").await?;
+        ana.lobby().await?.wait_for_players(&["Ana", "Finn"]).await
+    })
+}
+
 /// Pastes the page's address into a new tab, and waits until that tab has heard from the first.
 async fn open_second_tab(player: &Player) -> Result<()> {
     let address = player.browser().address().await?;
