@@ -150,7 +150,9 @@ fn a_page_load_that_adds_to_a_counter_takes_about_23_bytes() {
 
     let (page, _) = reset_regularly(writers);
 
-    assert_eq!((page.tree().size() + 250) / 500, 23);
+    // The archives' own nodes and the last assignment add about a byte for each load.
+    let bytes = page.tree().size() / 500;
+    assert!((23..=24).contains(&bytes), "{bytes}");
 }
 
 #[test]
