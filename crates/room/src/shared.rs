@@ -166,11 +166,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         self.version += 1;
         self.is_unsaved = true;
         self.queue_for_links(delta, from);
-
-        // No other page can be expected to store a change that comes from this tab or this device.
-        let is_own = matches!(from, Source::Tab | Source::Store(Store::Device));
-        let from_store = if let Source::Store(store) = from { Some(store) } else { None };
-        self.keeping.queue(now, delta, is_own, from_store);
+        self.keeping.queue::<V>(now, delta, from);
     }
 
     fn queue_for_links(&mut self, delta: &T, from: Source) {
@@ -482,7 +478,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
                 }
             }
             Change::Stopping => {
-                self.keeping.flush_unconfirmed(self.stamps.highest(), &self.value);
+                self.keeping.flush_unconfirmed(room.view().now, self.stamps.highest(), &self.value);
             }
             _ => {}
         }

@@ -20,6 +20,9 @@ impl Dot {
     /// The parent of the nodes at the top. It is never seen, and so never removed.
     pub(crate) const ROOT: Self = Self { writer: 0, number: 0 };
 
+    /// Follows the dot of every write.
+    pub(crate) const END: Self = Self { writer: u64::MAX, number: u32::MAX };
+
     /// `self < other`, which a build for size would compute through three calls.
     #[inline(always)]
     pub(crate) fn is_before(self, other: Self) -> bool {

@@ -1,19 +1,21 @@
 //! Keeps a room's state on the device and on the server, so that it outlives its pages.
 //!
-//! Both are stores of pieces, and each has a [`client`]. The shell carries out their [`StoreRequest`]s.
+//! Both are stores of pieces. The [`plan`] decides what a page sends to a store, and a [`client`] for each store
+//! follows that plan. The shell carries out their [`StoreRequest`]s.
 //!
 //! Several pages use a store at once, without a lock, and any of them may die between two requests. No data is lost,
 //! because a page deletes a piece only in two cases:
 //!
-//! - All its live data is in pieces that the page has added since it saw that piece, the last of them in the same request.
+//! - All its live data is in the piece that the same request adds.
 //! - It is oversized, and the rest of its live data is in pieces that are not. Those go only by the first rule, so two
 //!   pages never each delete a piece for the sake of the other.
 
 mod client;
+mod closing;
 mod index;
+mod new_piece;
 mod piece;
-mod purge;
-mod rewrite;
+mod plan;
 mod schedule;
 mod unsent;
 mod upload;
@@ -26,13 +28,12 @@ use seesaw_proof::key::Secret;
 use seesaw_protocol::kept::{Request, Response};
 use seesaw_protocol::time::{Instant, RoomTime};
 
+use super::Source;
 use super::error::{Error, ErrorQueue};
-use super::limits::{DEVICE_PACING, SERVER_PACING};
 use super::value::{State, Value};
 use crate::outbox::Outbox;
 pub(super) use client::StoreUpdate;
-use client::{Outcome, StoreClient};
-use piece::PieceCipher;
+use client::{Next, Outcome, StoreClient};
 pub use upload::Upload;
 
 /// Which store has all that this page shows, whoever has written it. Its `Display` is a short English phrase.
@@ -97,6 +98,8 @@ pub(super) struct Keeping<D> {
     /// The device comes before the server. Empty if the room is not kept.
     clients: Vec<(Store, StoreClient<D>)>,
     requests: VecDeque<StoreRequest>,
+    /// What this tab has removed last. The page purges that first when it closes.
+    last_removal: Option<D>,
     /// Whether the device has failed, or the page has stopped before the device confirmed its last change.
     is_device_behind: bool,
     /// Whether the last request to the server got no response.
@@ -104,20 +107,19 @@ pub(super) struct Keeping<D> {
 }
 
 impl<D: State> Keeping<D> {
-    pub(super) fn new<V: Value<Delta = D>>(keep: Keep, seed: &Secret, now: Instant) -> Self {
-        let client =
-            |key, pacing| StoreClient::new::<V>(PieceCipher::new(key, seed.clone()), pacing, now);
-        let device = (Store::Device, client(None, DEVICE_PACING));
+    pub(super) fn new(keep: Keep, seed: &Secret, now: Instant) -> Self {
+        let device = (Store::Device, StoreClient::new(None, seed, now));
         let clients = match keep {
             Keep::No => Vec::new(),
             Keep::Device => [device].into(),
             Keep::Everywhere(key) => {
-                [device, (Store::Server, client(Some(key), SERVER_PACING))].into()
+                [device, (Store::Server, StoreClient::new(Some(key), seed, now))].into()
             }
         };
         Self {
             clients,
             requests: VecDeque::new(),
+            last_removal: None,
             is_device_behind: false,
             is_server_unreachable: false,
         }
@@ -165,11 +167,21 @@ impl<D: State> Keeping<D> {
             && !self.is_device_behind
     }
 
-    /// Queues a delta for every store but the one that it came from. `is_own` says that no other page can be expected
-    /// to store the delta, so this page must not wait for one to do so.
-    pub(super) fn queue(&mut self, now: Instant, delta: &D, is_own: bool, from: Option<Store>) {
-        for (_, client) in self.clients.iter_mut().filter(|(store, _)| Some(*store) != from) {
+    /// Queues a delta for every store but the one that it came from.
+    pub(super) fn queue<V: Value<Delta = D>>(&mut self, now: Instant, delta: &D, from: Source) {
+        // No other page can be expected to store a change that comes from this tab or this device.
+        let is_own = matches!(from, Source::Tab | Source::Store(Store::Device));
+        for (_, client) in
+            self.clients.iter_mut().filter(|(store, _)| Source::Store(*store) != from)
+        {
             client.queue(now, delta, is_own);
+        }
+
+        if from == Source::Tab
+            && !self.clients.is_empty()
+            && let Some(removals) = V::removals(delta)
+        {
+            self.last_removal = Some(removals);
         }
     }
 
@@ -189,25 +201,30 @@ impl<D: State> Keeping<D> {
         out: &mut Outbox,
     ) {
         for (store, client) in &mut self.clients {
-            client.review_purge(value);
-            let Some(due) = client.next_request_at() else { continue };
-            if due > now {
-                out.wake_at(due);
-                continue;
+            match client.advance(now, timestamp, value) {
+                Next::Send(request) => {
+                    self.requests.push_back(StoreRequest {
+                        store: *store,
+                        request,
+                        is_awaited: true,
+                    });
+                }
+                Next::WakeAt(time) => out.wake_at(time),
+                Next::AwaitResponse => {}
             }
-            let request = client.start_request(now, timestamp, value);
-            self.requests.push_back(StoreRequest { store: *store, request, is_awaited: true });
         }
     }
 
     /// Sends all unconfirmed changes at once, because the page stops or is hidden and may never see another response.
     pub(super) fn flush_unconfirmed<V: Value<Delta = D>>(
         &mut self,
+        now: Instant,
         timestamp: RoomTime,
         value: &V,
     ) {
         for (store, client) in &mut self.clients {
-            let Some(request) = client.flush_request(timestamp, value) else { continue };
+            let request = client.flush(now, timestamp, value, self.last_removal.as_ref());
+            let Some(request) = request else { continue };
             if *store == Store::Device {
                 // This write is never confirmed, so the saved session must hold the state too.
                 self.is_device_behind = true;
@@ -230,7 +247,6 @@ impl<D: State> Keeping<D> {
         errors: &mut ErrorQueue,
     ) -> StoreUpdate<D> {
         let has_failed = response.is_none();
-        let has_succeeded = response.as_ref().is_some_and(|response| response.refusal.is_none());
         if store == Store::Server {
             self.log_server_reachability(has_failed);
         }
@@ -241,7 +257,8 @@ impl<D: State> Keeping<D> {
         }
 
         // While changes are unsent, a successful read does not prove recovery: the store may still refuse writes.
-        let has_recovered = update.has_written || (has_succeeded && client.has_confirmed_all());
+        let has_recovered =
+            update.has_stored_changes || (update.has_succeeded && client.has_confirmed_all());
         match store {
             Store::Device if has_failed || update.has_lost_data => {
                 // The shell logs why a request has failed.

@@ -2,6 +2,8 @@
 
 use core::time::Duration;
 
+use seesaw_protocol::kept::{PIECES, ROOM_BYTES};
+
 /// The size beyond which a page refuses a change of its own user that makes the state larger.
 pub const STATE_BYTES: usize = 1 << 20;
 
@@ -90,15 +92,25 @@ pub(super) struct Pacing {
     pub(super) min_write_interval: Duration,
     /// How long the change of another page waits. That page usually stores it meanwhile, which a read then shows.
     pub(super) peer_timeout: Duration,
+    /// The inverse of the average rate at which a page's purges write.
+    pub(super) purge_time_per_byte: Duration,
 }
 
 /// A crash may lose at most the last second. The interval joins a burst of changes, such as a pen stroke, in one piece.
-pub(super) const DEVICE_PACING: Pacing =
-    Pacing { min_write_interval: Duration::from_millis(100), peer_timeout: Duration::ZERO };
+/// Purges write about a small piece a second, so their [credit](PURGE_CREDIT) covers the largest state.
+pub(super) const DEVICE_PACING: Pacing = Pacing {
+    min_write_interval: Duration::from_millis(100),
+    peer_timeout: Duration::ZERO,
+    purge_time_per_byte: Duration::from_micros(50),
+};
 
-/// A busy page sends two requests a second, and a page that only watches sends a few a minute.
-pub(super) const SERVER_PACING: Pacing =
-    Pacing { min_write_interval: Duration::from_millis(500), peer_timeout: Duration::from_secs(5) };
+/// A busy page sends two requests a second, and a page that only watches sends a few a minute. Purges write a kilobyte
+/// a second.
+pub(super) const SERVER_PACING: Pacing = Pacing {
+    min_write_interval: Duration::from_millis(500),
+    peer_timeout: Duration::from_secs(5),
+    purge_time_per_byte: Duration::from_millis(1),
+};
 
 /// The wait after a failed request. It doubles with each further failure, up to [`IDLE_INTERVAL`].
 pub(super) const INITIAL_BACKOFF: Duration = Duration::from_secs(1);
@@ -115,22 +127,29 @@ pub(super) const SMALL_PIECE_BYTES: usize = 16_000;
 /// another request would cost as much.
 pub(super) const TAKE_OVER_BYTES: usize = 500;
 
-/// With this many pieces that are less than half full, the next write joins the smallest.
+/// With this many pieces that are less than half full, a write joins the smallest of its page's own.
 pub(super) const LOOSE_PIECES: usize = 32;
 
-/// By how much the pieces may exceed twice the state before they are all replaced, so that a small state is not
+/// By how much the pieces may exceed twice the state before any page may tidy them, so that a small state is not
 /// written whole at every change.
 pub(super) const SLACK_BYTES: usize = 16_000;
 
-/// Up to this size of the state, a purge follows the write of a removal at once. A browser still sends a request
-/// with such a state when its page closes.
+/// Up to this size of the state, a purge follows the write of a removal at once.
 pub(super) const SMALL_STATE_BYTES: usize = 8_000;
 
 /// How long the purge of a larger state waits, so that it delays neither the change nor the opening of the room.
 pub(super) const PURGE_DELAY: Duration = Duration::from_secs(2);
 
-/// On average, a page's purges write a kilobyte a second to each store.
-pub(super) const PURGE_TIME_PER_BYTE: Duration = Duration::from_millis(1);
-
-/// How far purges may run ahead of that rate.
+/// How far purges may run ahead of [their rate](Pacing::purge_time_per_byte).
 pub(super) const PURGE_CREDIT: Duration = Duration::from_secs(60);
+
+/// From this many pieces on, purges ignore their rate. The other half of the room is for the writes that come meanwhile.
+pub(super) const CROWDED_PIECES: usize = PIECES / 2;
+
+/// The same for the bytes of all pieces.
+pub(super) const CROWDED_BYTES: usize = ROOM_BYTES / 2;
+
+/// The longest request that may outlive its page. Browsers allow 64 kB for all such requests together, and one may be
+/// under way when the page closes.
+#[doc(hidden)]
+pub const CLOSING_REQUEST_BYTES: usize = 32_000;

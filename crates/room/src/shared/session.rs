@@ -414,7 +414,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     /// then discard the page without warning.
     pub fn store_at_once(&mut self, now: Instant) {
         self.act(now, |shared, _| {
-            shared.keeping.flush_unconfirmed(shared.stamps.highest(), &shared.value);
+            shared.keeping.flush_unconfirmed(now, shared.stamps.highest(), &shared.value);
         });
     }
 

@@ -198,7 +198,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             },
             time: Time::new(now, setup.now_ms, setup.time_offset_ms),
             stamps: Stamps::default(),
-            keeping: Keeping::new::<V>(setup.keep.clone(), &config.secret, now),
+            keeping: Keeping::new(setup.keep.clone(), &config.secret, now),
             loading: Loading::default(),
             errors: ErrorQueue::default(),
             links: LiteMap::new(),

@@ -1,6 +1,7 @@
 //! One real session among scripted peers. `simulation::shared` runs many real ones under faults.
 
 mod backups;
+mod crowd;
 mod keeping;
 mod links;
 mod loading;
@@ -12,6 +13,7 @@ mod quiet;
 mod released;
 mod rewrites;
 mod roster;
+mod rules;
 mod saves;
 mod status;
 mod stores;

@@ -120,25 +120,42 @@ pub trait Value: Default {
     /// About the length of [`encoded`](Self::encoded), without the work of encoding.
     fn size(&self) -> usize;
 
-    /// How much data a delta holds, in any unit. If a state is the join of some deltas that together weigh more than
-    /// [the state does](Self::weight), they may hold data that was removed from it. Otherwise they don't.
-    fn weigh(delta: &Self::Delta) -> usize;
+    /// The whole state as a delta.
+    fn as_delta(&self) -> &Self::Delta;
 
-    /// The [weight](Self::weigh) of the state.
-    fn weight(&self) -> usize;
+    /// About the length of a delta's encoding.
+    fn size_of(delta: &Self::Delta) -> usize;
 
-    /// Whether a state can be stored in small pieces. Only then are the next four methods used, which are those of
-    /// [`Tree`](document::Tree).
-    const CAN_SPLIT: bool = false;
-
-    /// Whether a piece holds data that the state has removed.
-    fn outdates(&self, _: &Self::Delta) -> bool {
-        true
+    /// The part of a delta's [size](Self::size_of) that its values take.
+    fn weigh(delta: &Self::Delta) -> usize {
+        Self::size_of(delta)
     }
 
-    /// A piece without the data that the state has removed, if that is at most `limit` long.
-    fn prune(&self, _: &Self::Delta, _limit: usize) -> Option<Self::Delta> {
+    /// A delta with at least the part of `delta` that `known` lacks, if it lacks any.
+    fn missing(known: &Self::Delta, delta: &Self::Delta) -> Option<Self::Delta>;
+
+    /// Whether a state can be stored in small pieces. The next six functions are those of [`Tree`](document::Tree).
+    /// Their defaults are for a lattice about whose deltas nothing is known.
+    const CAN_SPLIT: bool = false;
+
+    /// Whether a piece is known to hold data that `_by` has removed.
+    fn outdates(_by: &Self::Delta, _piece: &Self::Delta) -> bool {
+        false
+    }
+
+    /// Whether two pieces are known to hold some of the same data.
+    fn overlaps(_: &Self::Delta, _: &Self::Delta) -> bool {
+        false
+    }
+
+    /// What a delta is known to remove, without what it adds.
+    fn removals(_: &Self::Delta) -> Option<Self::Delta> {
         None
+    }
+
+    /// A piece without the data that `_state` has removed, if that is at most `limit` long.
+    fn prune(_state: &Self::Delta, piece: &Self::Delta, limit: usize) -> Option<Self::Delta> {
+        (Self::size_of(piece) <= limit).then(|| piece.clone())
     }
 
     /// Whether a piece is worth splitting.
@@ -146,13 +163,13 @@ pub trait Value: Default {
         false
     }
 
-    /// Small pieces to store in this order, each with the indices of the `old` pieces that can go then.
-    fn split(
-        &self,
-        _old: &[&Self::Delta],
-        _staying: &[&Self::Delta],
-    ) -> Vec<(Self::Delta, Vec<usize>)> {
-        Vec::new()
+    /// The next small part of an oversized piece that the `_others` lack, and whether it is the last.
+    fn next_part(
+        _state: &Self::Delta,
+        oversized: &Self::Delta,
+        _others: &[&Self::Delta],
+    ) -> (Self::Delta, bool) {
+        (oversized.clone(), true)
     }
 
     /// The hash that a page sends when it subscribes, so that a peer with the same state need not send that state.
@@ -180,9 +197,6 @@ pub trait Value: Default {
         bytes: usize,
         limit: usize,
     ) -> Result<Option<Cow<'a, Self::Delta>>, Error>;
-
-    /// Joins `delta` into `known`. Returns a delta with at least the part that `known` lacked, if it lacked any.
-    fn absorb(known: &mut Self::Delta, delta: Self::Delta) -> Option<Self::Delta>;
 
     /// Makes a change of this page, and returns its delta if anything has changed. `edit` gets the state itself if that
     /// is edited in place, and otherwise an empty delta to fill in. Only a state that is edited in place has a history.

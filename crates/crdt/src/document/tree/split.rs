@@ -1,34 +1,73 @@
 //! How a state is stored as several small trees, called *pieces*, so that a removal rewrites only the piece
 //! that held the removed value.
 //!
-//! In all of these functions, `self` is the state. The trees that they return remove only what the state has
-//! removed, so any subset of them can be merged.
-
-use alloc::vec::Vec;
+//! The trees that these functions return remove only what `self` has removed, so any subset of them can be merged.
 
 use super::{NODE_BYTES, SPAN_BYTES, Tree};
 use crate::document::{
-    dots::{Dots, Span},
+    dots::{Dot, Dots, Span},
     nodes::Node,
 };
 
 #[doc(hidden)]
 impl Tree {
-    /// Returns whether `piece` holds a value that this state has removed or overwritten.
+    /// Returns whether `piece` holds a value that this tree has removed or overwritten, or whose parent it has removed.
     pub fn outdates(&self, piece: &Self) -> bool {
-        piece.nodes.iter().any(|node| self.is_removed(node.dot))
+        piece.nodes.iter().any(|node| {
+            if self.seen.contains(node.dot) {
+                self.nodes.get(node.dot).is_none()
+            } else {
+                self.is_removed(node.parent)
+            }
+        })
+    }
+
+    /// Returns whether both trees hold one of the same values.
+    pub fn overlaps(&self, other: &Self) -> bool {
+        let mut candidates = other.seen.spans().flat_map(|span| self.nodes.within(span));
+        candidates.any(|node| other.nodes.get(node.dot).is_some())
+    }
+
+    /// Returns a tree with this tree's removals and none of its values, if it removes anything.
+    pub fn removals(&self) -> Option<Self> {
+        if self.seen.count() == self.nodes.len() as u64 {
+            return None;
+        }
+        let mut removals = Self::default();
+        self.add_removals(Dot::ROOT, Dot::END, &mut removals);
+        Some(removals)
+    }
+
+    /// Returns the part of `delta` that would change this tree in a merge, if there is one.
+    pub fn missing(&self, delta: &Self) -> Option<Self> {
+        let mut missing = Self::default();
+        for span in delta.seen.without(&self.seen) {
+            missing.see(span);
+            for node in delta.nodes.within(span) {
+                missing.push(node.clone());
+            }
+        }
+        for node in delta.seen.spans().flat_map(|span| self.nodes.within(span)) {
+            if delta.nodes.get(node.dot) != Some(node) {
+                missing.see(Span::of(node.dot));
+            }
+        }
+        (!missing.is_empty()).then_some(missing)
     }
 
     /// Returns `piece` without what this state has removed, or `None` if its [size](Self::size) would
     /// exceed `limit`.
     pub fn prune(&self, piece: &Self, limit: usize) -> Option<Self> {
         let live = || piece.nodes.iter().filter(|node| !self.is_removed(node.dot));
-        let mut left = limit.checked_sub(piece.seen.span_count() * SPAN_BYTES)?;
+        let mut left = limit;
         for node in live() {
             left = left.checked_sub(size_of_node(node))?;
         }
 
-        let mut pruned = Self { seen: piece.seen.clone(), ..Self::default() };
+        let mut pruned = Self { seen: self.close_gaps(&piece.seen), ..Self::default() };
+        if pruned.seen.span_count() * SPAN_BYTES > left {
+            return None;
+        }
         for node in live() {
             pruned.push(node.clone());
         }
@@ -44,73 +83,55 @@ impl Tree {
         self.node_bytes - largest > limit
     }
 
-    /// Returns new pieces of about `limit` bytes that replace the `old` ones, without what this state has
-    /// removed. Each comes with the indices of the old pieces that can go once it and those before it are
-    /// stored. An old piece that this state has not merged is not replaced.
+    /// Returns the next part of an [oversized](Self::is_oversized) piece that this state has merged, and whether that
+    /// part is the last. It has about `limit` bytes, and lacks what this state has removed.
     ///
-    /// The content of an [oversized](Self::is_oversized) piece is left out as far as the pieces that are
-    /// `staying` have it. So a split that was interrupted goes on where it stopped.
-    pub fn split(&self, old: &[&Self], staying: &[&Self], limit: usize) -> Vec<(Self, Vec<usize>)> {
-        let mut stored = Dots::default();
-        if old.iter().any(|piece| piece.is_oversized(limit)) {
-            // An outdated piece has seen a removed value too, but does not say that it is removed.
-            let reliable =
-                staying.iter().filter(|it| !it.is_oversized(limit) && !self.outdates(it));
-            for span in reliable.flat_map(|piece| piece.seen.spans()) {
-                stored.insert(span);
+    /// The part leaves out what the `others` have, as far as they are not oversized. So any page can go on with a split.
+    pub fn next_part(&self, oversized: &Self, others: &[&Self], limit: usize) -> (Self, bool) {
+        let mut covered = Dots::default();
+        for piece in others.iter().filter(|piece| !piece.is_oversized(limit)) {
+            // A piece that still holds a removed value does not record its removal.
+            let mut outdated = Dots::default();
+            for node in piece.nodes.iter().filter(|node| self.is_removed(node.dot)) {
+                outdated.insert(Span::of(node.dot));
+            }
+            for span in piece.seen.without(&outdated) {
+                covered.insert(span);
             }
         }
 
-        let mut dots = Dots::default();
-        let mut last_spans = Vec::new();
-        for (index, piece) in old.iter().enumerate() {
-            if !piece.seen.without(&self.seen).is_empty() {
-                continue;
-            }
-            let spans = if piece.is_oversized(limit) {
-                piece.seen.without(&stored)
-            } else {
-                piece.seen.spans().collect()
-            };
-            last_spans.push((index, spans.last().copied()));
-            for span in spans {
-                dots.insert(span);
-            }
-        }
-
-        let mut new: Vec<_> =
-            self.cut(&dots, limit).into_iter().map(|it| (it, Vec::new())).collect();
-        for (index, last_span) in last_spans {
-            let last_dot = last_span.map(|span| Span { start: span.end - 1, ..span }.first());
-            // The new pieces are in the order of their dots.
-            let completes = |piece: &Self| last_dot.is_none_or(|dot| piece.seen.contains(dot));
-            if let Some((_, replaced)) = new.iter_mut().find(|(piece, _)| completes(piece)) {
-                replaced.push(index);
-            }
-        }
-        new
-    }
-
-    /// Cuts the part of this state that has these dots into at least one piece.
-    fn cut(&self, dots: &Dots, limit: usize) -> Vec<Self> {
-        let mut pieces = Vec::new();
-        let mut piece = Self::default();
-        for mut span in dots.spans() {
-            if piece.size() >= limit {
-                pieces.push(core::mem::take(&mut piece));
+        let mut part = Self::default();
+        for span in oversized.seen.without(&covered) {
+            if part.size() >= limit {
+                return (part, false);
             }
             for node in self.nodes.within(span) {
-                if piece.node_bytes > 0 && piece.size() + size_of_node(node) > limit {
-                    piece.see(Span { end: node.dot.number, ..span });
-                    span.start = node.dot.number;
-                    pieces.push(core::mem::take(&mut piece));
+                if part.node_bytes > 0 && part.size() + size_of_node(node) > limit {
+                    part.see(Span { end: node.dot.number, ..span });
+                    return (part, false);
                 }
-                piece.push(node.clone());
+                part.push(node.clone());
             }
-            piece.see(span);
+            part.see(span);
         }
-        pieces.push(piece);
-        pieces
+        (part, true)
+    }
+
+    /// Returns `dots` with each gap between two spans that this state has removed entirely. A piece that has overwritten
+    /// scattered values would otherwise keep a span for each of them for ever.
+    fn close_gaps(&self, dots: &Dots) -> Dots {
+        let mut closed = dots.clone();
+        for (before, after) in dots.spans().zip(dots.spans().skip(1)) {
+            if before.writer != after.writer {
+                continue;
+            }
+            let gap = Span { start: before.end, end: after.start, ..before };
+            let is_seen = self.seen.span_of(gap.first()).is_some_and(|seen| gap.end <= seen.end);
+            if is_seen && self.nodes.within(gap).next().is_none() {
+                closed.insert(gap);
+            }
+        }
+        closed
     }
 }
 

@@ -62,10 +62,9 @@ impl Tree {
             }
         }
         for (index, run) in runs.iter().enumerate().filter(|(_, run)| run.hash != 0) {
-            let last = Dot { writer: u64::MAX, number: u32::MAX };
             self.add_removals(
                 run.start,
-                runs.get(index + 1).map_or(last, |it| it.start),
+                runs.get(index + 1).map_or(Dot::END, |it| it.start),
                 &mut delta,
             );
         }
@@ -73,7 +72,7 @@ impl Tree {
     }
 
     /// Adds to `delta` the dots in `start..end` that are seen and have no node.
-    fn add_removals(&self, start: Dot, end: Dot, delta: &mut Self) {
+    pub(super) fn add_removals(&self, start: Dot, end: Dot, delta: &mut Self) {
         for mut span in self.seen.spans_from(start).take_while(|it| it.first().is_before(end)) {
             if span.contains(start) {
                 span.start = start.number;

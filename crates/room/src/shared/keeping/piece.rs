@@ -13,7 +13,7 @@ use chacha20poly1305::aead::{Aead, Payload};
 use chacha20poly1305::{KeyInit, XChaCha20Poly1305};
 use seesaw_proof::hash::{Purpose, hash, truncated};
 use seesaw_proof::key::Secret;
-use seesaw_protocol::kept::Piece;
+use seesaw_protocol::kept::{Piece, PieceId};
 use seesaw_protocol::time::RoomTime;
 
 use crate::shared::frame;
@@ -26,6 +26,11 @@ const NONCE_BYTES: usize = 24;
 
 pub(super) fn encode<D: State>(timestamp: RoomTime, delta: &D) -> Vec<u8> {
     frame::encode(&(FORMAT, timestamp, delta))
+}
+
+/// The length of a piece's plaintext with the longest possible stamp.
+pub(super) fn max_len<D: State>(delta: &D) -> usize {
+    encode(RoomTime::from_micros(u64::MAX), delta).len()
 }
 
 /// `None` if the piece is of another format or type.
@@ -55,7 +60,7 @@ impl PieceCipher {
         // The device and the server use the same seed, but only the server has a key. This byte keeps their ids apart.
         let store_tag = [u8::from(self.key.is_some())];
         let random = |label| hash(Purpose::Nonce, &[label, &self.seed.0, &store_tag, &number]);
-        let id = truncated(random(b"piece id"));
+        let id = self.id_from(truncated(random(b"piece id")));
         let Some(key) = &self.key else { return Piece { id, bytes: plaintext.to_vec() } };
 
         let nonce: [u8; NONCE_BYTES] = truncated(random(b"piece iv"));
@@ -63,6 +68,18 @@ impl PieceCipher {
         let ciphertext =
             ciphertext.expect("a piece is far shorter than the cipher's limit of 256 GB");
         Piece { id, bytes: [&nonce, &ciphertext[..]].concat() }
+    }
+
+    /// Whether this cipher has made the piece with this id.
+    pub(super) fn has_made(&self, id: PieceId) -> bool {
+        id.first_chunk().is_some_and(|half| self.id_from(*half) == id)
+    }
+
+    /// Completes the first half of an id with a hash that needs the seed. To all others, both halves look random.
+    fn id_from(&self, half: [u8; 8]) -> PieceId {
+        let mut id: PieceId = truncated(hash(Purpose::Nonce, &[b"piece by", &self.seed.0, &half]));
+        id[..half.len()].copy_from_slice(&half);
+        id
     }
 
     /// Returns the plaintext of a piece, or `None` if decryption fails. Without a key, returns the bytes unchanged.

@@ -1,120 +1,141 @@
-//! When a page next talks to one store, and whether it may write then.
+//! What a page remembers of its requests to one store, for the [plan](super::plan) to decide on.
 
 use core::time::Duration;
 
 use seesaw_protocol::time::Instant;
 
-use crate::shared::limits::{IDLE_INTERVAL, INITIAL_BACKOFF, Pacing};
+use crate::shared::limits::{
+    IDLE_INTERVAL, INITIAL_BACKOFF, PURGE_CREDIT, Pacing, SMALL_PIECE_BYTES,
+};
 
 #[derive(Debug)]
 pub(super) struct Schedule {
     pacing: Pacing,
-    /// When the next request is wanted. `not_before` may delay it.
-    due: Instant,
-    /// The end of the minimum interval after a write, or of the backoff after a failure.
-    not_before: Instant,
+    pub(super) view: View,
+    pub(super) space: Space,
+    /// When the page reads the store, unless it makes another request first.
+    pub(super) read_at: Instant,
+    /// The end of the minimum interval after a write of changes, or of the backoff after a failure.
+    pub(super) not_before: Instant,
     /// The wait after the next failure.
     backoff: Duration,
-    next_request: NextRequest,
+    /// When the page wants to tidy. Only a page that has written to the store, or has just opened it, wants to.
+    pub(super) tidy_at: Option<Instant>,
+    /// When all purges so far would have ended, had they run at the allowed rate.
+    purges_paid_until: Instant,
+    /// Whether the last write had changes, rather than only tidying.
+    pub(super) has_last_written_changes: bool,
 }
 
-/// What the next request may do.
+/// How well the page's index shows the store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum NextRequest {
-    /// Before the first request and after a failure, the page does not know what the store lacks.
-    ReadOnly,
-    /// Write only if this page has changes of its own. Otherwise read first: other pages may have stored theirs.
-    WriteOwn,
-    /// The previous request only read, and left changes unsent. Write them, whichever page made them.
-    WriteAll,
+pub(super) enum View {
+    /// The page has not read the store yet, or does not know what has become of a request.
+    Unknown,
+    /// Other pages may have written since the last response.
+    Old,
+    /// A response has just arrived.
+    Fresh,
+}
+
+/// What the store's refusals have shown about its space.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Space {
+    Enough,
+    /// The store has refused a write, and the page has not finished tidying since.
+    Short,
+    /// The store has refused the changes that still wait.
+    Full,
 }
 
 impl Schedule {
     pub(super) const fn new(pacing: Pacing, now: Instant) -> Self {
         Self {
             pacing,
-            due: now,
+            view: View::Unknown,
+            space: Space::Enough,
+            read_at: now,
             not_before: now,
             backoff: INITIAL_BACKOFF,
-            next_request: NextRequest::ReadOnly,
+            tidy_at: None,
+            purges_paid_until: now,
+            has_last_written_changes: false,
         }
     }
 
-    /// When the next request may start, given when a purge is due.
-    pub(super) fn next_request_at(&self, purge_due: Option<Instant>) -> Instant {
-        let due = purge_due.map_or(self.due, |purge_due| purge_due.min(self.due));
-        due.max(self.not_before)
-    }
-
-    /// Whether another page can be expected to store its changes here. That is not so on the device.
-    pub(super) const fn waits_for_others(&self) -> bool {
-        !self.pacing.peer_timeout.is_zero()
-    }
-
-    /// Whether the request under way only reads, to find out whether a write is needed.
-    pub(super) fn is_write_planned(&self) -> bool {
-        self.next_request == NextRequest::WriteAll
-    }
-
-    /// Schedules a request for a change. Another page's change waits, because that page will probably store it.
-    pub(super) fn record_change(&mut self, now: Instant, is_own: bool) {
-        let store_at = if is_own { now } else { now + self.pacing.peer_timeout };
-        self.due = self.due.min(store_at);
+    /// From when on the rate of purges allows another small piece.
+    pub(super) fn purge_allowed_at(&self) -> Instant {
+        self.purges_paid_until + self.purge_time(SMALL_PIECE_BYTES) - PURGE_CREDIT
     }
 
     /// Makes a request due and cuts any backoff short, because the store may have changed or become reachable again.
     pub(super) fn refresh(&mut self, now: Instant) {
-        self.due = now;
+        self.read_at = now;
         self.not_before = self.not_before.min(now + self.pacing.min_write_interval);
         // A request in flight may have started while the store was unreachable. If it fails, retry soon as well.
         self.backoff = self.pacing.min_write_interval;
     }
 
-    /// Whether the next request may write the unsent changes, given whether some of them are this page's own.
-    pub(super) const fn may_write(&self, has_own_changes: bool) -> bool {
-        match self.next_request {
-            NextRequest::ReadOnly => false,
-            NextRequest::WriteOwn => has_own_changes,
-            NextRequest::WriteAll => true,
+    /// Plans to tidy at this time, unless that is planned for an earlier one.
+    pub(super) fn tidy_by(&mut self, at: Instant) {
+        self.tidy_at = Some(self.tidy_at.map_or(at, |planned| planned.min(at)));
+    }
+
+    pub(super) fn stop_tidying(&mut self) {
+        self.tidy_at = None;
+        if self.space == Space::Short {
+            self.space = Space::Enough;
         }
     }
 
-    /// Records that a request has started. `has_unsent` says that there are changes which this request does not write.
-    /// The next request is then due at once, and may write them.
-    pub(super) fn record_request(&mut self, now: Instant, is_write: bool, has_unsent: bool) {
-        if has_unsent {
-            self.due = now;
-            self.next_request = NextRequest::WriteAll;
-        } else {
-            self.due = now + IDLE_INTERVAL;
-            self.next_request = NextRequest::WriteOwn;
+    pub(super) fn record_wait(&mut self) {
+        if self.view == View::Fresh {
+            self.view = View::Old;
         }
-        if is_write {
+    }
+
+    pub(super) fn record_request(&mut self, now: Instant) {
+        self.read_at = now + IDLE_INTERVAL;
+        self.view = View::Old;
+    }
+
+    pub(super) fn record_write(&mut self, now: Instant, has_changes: bool) {
+        self.has_last_written_changes = has_changes;
+        if has_changes {
             self.not_before = now + self.pacing.min_write_interval;
         }
     }
 
-    /// Records that a request has succeeded. `has_unsent` says that the store still lacks changes.
-    pub(super) const fn record_success(&mut self, has_unsent: bool, was_write: bool) {
+    pub(super) fn record_purge(&mut self, now: Instant, bytes: usize) {
+        self.purges_paid_until = self.purges_paid_until.max(now) + self.purge_time(bytes);
+    }
+
+    /// Records that a request has succeeded. `has_own` says that this page has changes to write.
+    pub(super) fn record_success(&mut self, was_write: bool, has_own: bool) {
+        // The view stays unknown if a write that nobody awaits has left meanwhile.
+        if self.view == View::Old {
+            self.view = View::Fresh;
+        }
         // Every failure is followed by a read. If that read reset the backoff, a store that refuses only writes would
         // be retried at the shortest interval for ever.
-        if was_write || !has_unsent {
+        if was_write || !has_own {
             self.backoff = INITIAL_BACKOFF;
         }
     }
 
-    /// Cancels the planned write, because a read has shown that other pages store their changes. `has_unsent` says that
-    /// the store still lacks their latest ones.
-    pub(super) fn cancel_write(&mut self, now: Instant, has_unsent: bool) {
-        self.due = now + if has_unsent { self.pacing.peer_timeout } else { IDLE_INTERVAL };
-        self.next_request = NextRequest::WriteOwn;
+    /// Backs off after a failed request. The store may have carried it out anyway.
+    pub(super) fn record_failure(&mut self, now: Instant) {
+        self.view = View::Unknown;
+        self.not_before = now + self.backoff;
+        self.backoff = IDLE_INTERVAL.min(self.backoff * 2);
     }
 
-    /// Backs off after a failed request. The store may have carried it out anyway, so the next request only reads.
-    pub(super) fn record_failure(&mut self, now: Instant) {
-        self.due = now;
-        self.not_before = now + self.backoff;
-        self.next_request = NextRequest::ReadOnly;
-        self.backoff = IDLE_INTERVAL.min(self.backoff * 2);
+    /// Records that the store no longer lacks the changes that it has refused.
+    pub(super) fn record_changes_stored(&mut self) {
+        self.space = self.space.min(Space::Short);
+    }
+
+    fn purge_time(&self, bytes: usize) -> Duration {
+        self.pacing.purge_time_per_byte * u32::try_from(bytes).unwrap_or(u32::MAX)
     }
 }

@@ -1,58 +1,104 @@
-//! The changes that one store may lack.
+//! The changes that one store lacks, as far as this page knows.
+//!
+//! A friend's change waits, because the friend will probably store it. If the store still lacks it after the wait, it
+//! becomes this page's own.
 
-use crate::shared::value::State;
+use core::time::Duration;
 
-#[derive(Debug, Default)]
+use seesaw_protocol::time::Instant;
+
+use crate::shared::value::{State, Value};
+
+#[derive(Debug)]
 pub(super) struct Unsent<D> {
-    /// The join of the changes.
-    delta: Option<D>,
-    /// Whether this page is responsible for storing some of the changes, because no other page can be expected to.
-    is_own: bool,
-    /// The changes of other pages that have waited longest. While a friend types, the store always lacks her last
-    /// letters, so only these show whether she stores her changes.
-    oldest: Option<D>,
+    /// The changes that this page must store, because no other page can be expected to.
+    own: Option<D>,
+    /// The friends' changes that have waited longest, and the end of their wait. While a friend types, the store always
+    /// lacks her last letters, so only these show whether she stores her changes.
+    oldest: Option<(D, Instant)>,
+    /// The friends' changes that have come after the `oldest`.
+    later: Option<D>,
+    /// How long friends' changes wait.
+    wait: Duration,
 }
 
 impl<D: State> Unsent<D> {
-    pub(super) const fn delta(&self) -> Option<&D> {
-        self.delta.as_ref()
+    pub(super) const fn new(wait: Duration) -> Self {
+        Self { own: None, oldest: None, later: None, wait }
     }
 
-    pub(super) const fn is_own(&self) -> bool {
-        self.is_own
+    pub(super) const fn own(&self) -> Option<&D> {
+        self.own.as_ref()
     }
 
-    /// Whether the store still lacks the changes of other pages that have waited longest.
-    pub(super) const fn has_oldest(&self) -> bool {
+    pub(super) const fn has_friends(&self) -> bool {
         self.oldest.is_some()
     }
 
-    pub(super) fn add(&mut self, delta: &D, is_own: bool) {
-        self.is_own |= is_own;
-        if let Some(unsent) = &mut self.delta {
-            unsent.merge(delta);
+    /// The join of the friends' changes.
+    pub(super) fn friends(&self) -> Option<D> {
+        let mut friends = self.later.clone();
+        join(&mut friends, &self.oldest.as_ref()?.0);
+        friends
+    }
+
+    /// From when on the changes need a request. `None` if the store lacks nothing.
+    pub(super) fn due(&self) -> Option<Instant> {
+        if self.own.is_some() {
+            return Some(Instant::default());
+        }
+        self.oldest.as_ref().map(|(_, due)| *due)
+    }
+
+    pub(super) fn add_own(&mut self, delta: &D) {
+        join(&mut self.own, delta);
+    }
+
+    pub(super) fn add_friends(&mut self, now: Instant, delta: &D) {
+        if self.wait.is_zero() {
+            self.add_own(delta);
+        } else if self.oldest.is_some() {
+            join(&mut self.later, delta);
         } else {
-            self.delta = Some(delta.clone());
-            self.renew_oldest();
+            self.oldest = Some((delta.clone(), now + self.wait));
         }
     }
 
-    /// Keeps only what the store lacks. `absorb` returns that part of a delta, and counts it as stored from then on.
-    pub(super) fn keep_lacking(&mut self, mut absorb: impl FnMut(D) -> Option<D>) {
-        self.oldest = self.oldest.take().and_then(&mut absorb);
-        self.delta = self.delta.take().and_then(&mut absorb);
-        if let Some(oldest) = &self.oldest {
-            self.delta.get_or_insert_default().merge(oldest);
-        }
-        if self.delta.is_none() {
-            self.is_own = false;
-        }
+    pub(super) const fn take_own(&mut self) -> Option<D> {
+        self.own.take()
     }
 
-    /// Once the oldest changes are stored, the remaining ones take their place.
-    pub(super) fn renew_oldest(&mut self) {
-        if self.oldest.is_none() && !self.is_own {
-            self.oldest.clone_from(&self.delta);
+    /// Keeps only what is missing from the `stored` state, which a request that began at `asked_at` has shown.
+    pub(super) fn keep_missing<V: Value<Delta = D>>(
+        &mut self,
+        stored: &D,
+        asked_at: Instant,
+        now: Instant,
+    ) {
+        self.own = self.own.take().and_then(|own| V::missing(stored, &own));
+        let Some((oldest, due)) = self.oldest.take() else { return };
+        let later = self.later.take().and_then(|later| V::missing(stored, &later));
+
+        match V::missing(stored, &oldest) {
+            None => self.oldest = later.map(|later| (later, now + self.wait)),
+            Some(oldest) if asked_at < due => {
+                self.oldest = Some((oldest, due));
+                self.later = later;
+            }
+            Some(oldest) => {
+                log::debug!("this page stores changes of others, which the server still lacks");
+                for delta in [Some(oldest), later].iter().flatten() {
+                    self.add_own(delta);
+                }
+            }
         }
+    }
+}
+
+/// Joins `delta` into `sum`.
+pub(super) fn join<D: State>(sum: &mut Option<D>, delta: &D) {
+    match sum {
+        Some(sum) => _ = sum.merge(delta),
+        None => *sum = Some(delta.clone()),
     }
 }

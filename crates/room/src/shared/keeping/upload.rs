@@ -5,10 +5,8 @@ use seesaw_protocol::kept::{ROOM_BYTES, Refusal, Request, Response};
 use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::Store;
-use super::client::StoreClient;
-use super::piece::PieceCipher;
+use super::client::{Next, StoreClient};
 use crate::shared::error::Error;
-use crate::shared::limits::{DEVICE_PACING, SERVER_PACING};
 use crate::shared::value::Value;
 
 /// Reads the device, reads the server, and writes to the server what it lacks. It never writes to the device.
@@ -33,29 +31,27 @@ impl<V: Value> Upload<V> {
     /// `key` encrypts the room's pieces. `seed` is random, and is used for nothing else.
     #[must_use]
     pub fn new(key: Secret, seed: &Secret, now: Instant) -> Self {
-        let client =
-            |key, pacing| StoreClient::new::<V>(PieceCipher::new(key, seed.clone()), pacing, now);
         Self {
             value: V::default(),
             timestamp: RoomTime::default(),
-            device: client(None, DEVICE_PACING),
-            server: client(Some(key), SERVER_PACING),
+            device: StoreClient::new(None, seed, now),
+            server: StoreClient::new(Some(key), seed, now),
             step: Step::ReadDevice,
         }
     }
 
     /// The next request, or `None` once the server has all that the device has.
     pub fn next_request(&mut self, now: Instant) -> Option<(Store, Request)> {
-        if self.step == Step::ReadDevice {
-            return Some((
-                Store::Device,
-                self.device.start_request(now, self.timestamp, &self.value),
-            ));
+        let (store, client) = match self.step {
+            Step::ReadDevice => (Store::Device, &mut self.device),
+            Step::ReadServer if !self.server.has_unsent() => return None,
+            Step::ReadServer | Step::WriteServer => (Store::Server, &mut self.server),
+        };
+        match client.advance(now, self.timestamp, &self.value) {
+            Next::Send(request) => Some((store, request)),
+            // Only tidying can be left, which the room's next visitor does.
+            Next::WakeAt(_) | Next::AwaitResponse => None,
         }
-        if !self.server.has_unsent() && !self.server.has_rewrites() {
-            return None;
-        }
-        Some((Store::Server, self.server.start_request(now, self.timestamp, &self.value)))
     }
 
     /// Handles the response to the last request.
@@ -83,7 +79,7 @@ impl<V: Value> Upload<V> {
         match self.step {
             Step::ReadDevice => self.step = Step::ReadServer,
             Step::ReadServer => self.step = Step::WriteServer,
-            // Nothing paces these requests, so a server that drops what it gets is not asked again.
+            // The server has dropped what it had. An upload does not wait to write again.
             Step::WriteServer if self.server.has_unsent() => {
                 return Err(Error::NotKept(Refusal::Failed));
             }

@@ -75,17 +75,37 @@ impl<T: delta_crdt::Shared> Tab<T> {
     }
 
     fn start((version, number): (u32, u8), device: MemoryStore, server: &mut MemoryStore) -> Self {
+        let mut tab = Self::unloaded(version, number, device, Instant::default());
+        assert!(tab.session.is_loading());
+        tab.pass(Duration::ZERO, server);
+        tab
+    }
+
+    /// A page that has not heard from its stores yet.
+    pub(super) fn unloaded(version: u32, number: u8, device: MemoryStore, now: Instant) -> Self {
         let config =
             Config { secret: Secret([number; 32]), ..config(number.into(), Opening::Join) };
         let keep = Keep::Everywhere(Secret([7; 32]));
         let loaded_ms = u64::from(number) * HOUR_MS;
         let setup = Setup { loaded_ms, now_ms: loaded_ms, keep, version, ..Setup::default() };
-        let now = Instant::default();
-        let session = Session::open(config, "test", &setup, now);
-        let mut tab = Self { session, now, device };
-        assert!(tab.session.is_loading());
-        tab.pass(Duration::ZERO, server);
-        tab
+        Self { session: Session::open(config, "test", &setup, now), now, device }
+    }
+
+    /// Lets the device answer its requests, and returns those to the server.
+    pub(super) fn answer_device(&mut self) -> Vec<StoreRequest> {
+        let mut for_server = Vec::new();
+        while let Some(request) = self.session.poll_request() {
+            if request.store == Store::Server {
+                for_server.push(request);
+                continue;
+            }
+            let response = self.device.answer(request.request);
+            if request.is_awaited {
+                self.session.handle_response(self.now, Store::Device, response);
+            }
+        }
+        while self.session.poll_output().is_some() {}
+        for_server
     }
 
     pub(super) fn edit(&mut self, mut edit: impl FnMut(&mut T)) {

@@ -14,8 +14,7 @@ fn refusal(refusal: Refusal) -> Response {
 impl Script {
     fn with_stores(mut self) -> Self {
         let keep = Keep::Everywhere(Secret([7; 32]));
-        self.session.parts_mut().0.keeping =
-            Keeping::new::<Plain<Board>>(keep, &Secret([1; 32]), self.now);
+        self.session.parts_mut().0.keeping = Keeping::new(keep, &Secret([1; 32]), self.now);
         self.input(Input::Tick);
         self
     }

@@ -147,8 +147,9 @@ fn the_next_visitor_goes_on_with_a_split_that_was_interrupted() {
     }
     let before = server.written;
 
+    // The rest of the split is a purge, and keeps to that rate.
     let mut ben = Tab::new(2, server);
-    ben.pass(2 * PURGE_DELAY, server);
+    ben.pass(IDLE_INTERVAL, server);
 
     assert!(server.written - before < 100_000, "{}", server.written - before);
     assert!(server.bytes() < 210_000, "{}", server.bytes());
@@ -182,12 +183,13 @@ fn a_store_without_space_for_a_split_is_purged_all_the_same_and_nobody_is_warned
     for refusal in [Refusal::RoomFull, Refusal::StoreFull, Refusal::TooManyRooms] {
         let server = &mut MemoryStore::default();
         let mut ana = fill(100_000, server);
-        server.limit = Some((server.bytes() + 1_000, refusal));
+        let full = server.bytes();
+        server.limit = Some((full + 1_000, refusal));
 
         ana.edit(|words: &mut Words| words.retain(|word| *word.get() > text(1)));
         ana.pass(3 * PURGE_DELAY, server);
 
-        assert_eq!(server.pieces.len(), 1);
+        assert!(server.bytes() < full - ROW_BYTES, "{} of {full}", server.bytes());
         assert_eq!(ana.errors(), []);
         assert_eq!(Tab::new(2, server).words(), ana.words());
     }

@@ -5,7 +5,7 @@ use core::time::Duration;
 
 use super::keeping::{MemoryStore, Tab, Words};
 use super::*;
-use crate::shared::limits::{IDLE_INTERVAL, PURGE_DELAY, PURGE_TIME_PER_BYTE};
+use crate::shared::limits::{IDLE_INTERVAL, PURGE_DELAY, SERVER_PACING};
 
 const LARGE_BYTES: u32 = 300_000;
 
@@ -82,7 +82,7 @@ fn a_large_room_saves_a_removal_first_and_waits_between_two_purges() {
     let server = &mut MemoryStore::default();
     let mut ana = large_room(server);
     ana.pass(IDLE_INTERVAL, server);
-    let wait = PURGE_TIME_PER_BYTE * LARGE_BYTES;
+    let wait = SERVER_PACING.purge_time_per_byte * LARGE_BYTES;
 
     for (too_early, in_time) in [(SECOND, PURGE_DELAY), (wait / 2, wait / 2)] {
         remove_secret(&mut ana);

@@ -5,6 +5,7 @@ use core::time::Duration;
 use delta_crdt::LwwRegister;
 use delta_crdt::document::Tree;
 use seesaw_proof::key::Secret;
+use seesaw_protocol::kept::Request;
 
 use super::keeping::{MemoryStore, Tab, Words};
 use super::time::{NOON, YEAR};
@@ -35,6 +36,16 @@ const LONG_LIST_EDIT: &str = include_str!("released/open-tab-on-server-0.1.15.tx
 const FAST_ON_DEVICE: &str = include_str!("released/fast-clock-on-device-0.1.15.txt");
 const FAST_ON_SERVER: &str = include_str!("released/fast-clock-on-server-0.1.15.txt");
 const FAST_SESSION: &str = include_str!("released/fast-clock-session-0.1.15.txt");
+
+/// A list of 0.1.16 with 90 rows in two pieces, of which the eighth is removed but not purged, and with "tea".
+const SPLIT_LIST: &str = include_str!("released/split-list-on-server-0.1.16.txt");
+
+/// The writes with which the tab that made that list went on. It purged the row, changed another to "mate", purged
+/// again, added 80 rows, and split that edit in two requests.
+const SPLIT_LIST_REQUESTS: &str = include_str!("released/open-tab-requests-0.1.16.txt");
+
+/// A device of 0.1.16 with 517 pieces, each of which has a row with its number.
+const MANY_PIECES: &str = include_str!("released/many-pieces-on-device-0.1.16.txt");
 
 fn store_with(pieces: &str) -> MemoryStore {
     let mut memory = MemoryStore::default();
@@ -172,6 +183,65 @@ fn a_released_tab_that_stays_open_while_its_list_is_split_loses_nothing() {
     }
 }
 
+fn split_list(rows: usize) -> Vec<String> {
+    let row = |number| alloc::format!("{number:03} {}", "word ".repeat(40));
+    let first = (0..90).filter(|&number| number != 7).map(row);
+    first.chain(["tea".into()]).chain((90..rows).map(row)).collect()
+}
+
+#[test]
+fn a_released_list_in_small_pieces_opens_whole() {
+    let mut ben: Tab = Tab::new(2, &mut store_with(SPLIT_LIST));
+
+    assert_eq!(ben.errors(), []);
+    assert_eq!(ben.words(), split_list(90));
+}
+
+#[test]
+fn a_released_tab_and_a_new_page_that_rewrite_the_same_pieces_lose_nothing() {
+    let requests =
+        Vec::from_iter(lines(SPLIT_LIST_REQUESTS).iter().map(|it| Request::decode(it).unwrap().1));
+    for turn in 0..=requests.len() {
+        let server = &mut store_with(SPLIT_LIST);
+        for request in &requests[..turn] {
+            server.answer(request.clone());
+        }
+
+        let mut ben: Tab = Tab::new(2, server);
+        ben.edit(|words| {
+            words.retain(|word| !word.get().starts_with("000") && !word.get().starts_with("089"));
+        });
+        ben.pass(9 * SECOND, server);
+        for request in &requests[turn..] {
+            server.answer(request.clone());
+        }
+
+        let mut expected = split_list(170);
+        expected[85] = "mate".into();
+        expected.remove(88);
+        assert_eq!(Tab::new(3, &mut server.clone()).words(), expected[1..], "turn {turn}");
+        ben.pass(2 * limits::IDLE_INTERVAL, server);
+        assert_eq!(ben.words(), expected[1..]);
+        assert_eq!(ben.errors(), []);
+    }
+}
+
+#[test]
+fn a_released_device_with_more_pieces_than_a_server_keeps_opens_whole_and_is_tidied() {
+    let server = &mut MemoryStore::default();
+    let mut ana: Tab = Tab::open(2, store_with(MANY_PIECES), server);
+    assert_eq!(ana.errors(), []);
+    let mut numbers = Vec::from_iter(ana.words().iter().map(|word| word.parse::<u32>().unwrap()));
+    numbers.sort_unstable();
+    assert_eq!(numbers, Vec::from_iter(0..517));
+
+    ana.pass(9 * SECOND, server);
+
+    assert!(ana.device.pieces.len() <= limits::LOOSE_PIECES, "{}", ana.device.pieces.len());
+    assert_eq!(ana.reopen_offline().words(), ana.words());
+    assert_eq!(Tab::new(3, server).words(), ana.words());
+}
+
 fn at_noon(keep: Keep) -> Setup {
     Setup { now_ms: NOON.as_millis().try_into().unwrap(), keep, ..Setup::default() }
 }
@@ -184,7 +254,7 @@ fn a_room_that_was_stored_with_a_wrong_clock_gets_the_right_time_and_can_be_over
         let mut session: Session<Shared<LwwRegister<Duration, String>>> =
             Session::open(config(2, Opening::Join), "test", &setup, now);
 
-        let response = store_with(pieces).answer(seesaw_protocol::kept::Request::default());
+        let response = store_with(pieces).answer(Request::default());
         session.handle_response(now, store, response);
 
         assert_eq!(session.state(), &LwwRegister::new(NOON + YEAR, "from next year".into()));

@@ -7,6 +7,7 @@ use delta_crdt::document::{Document, Tree};
 use seesaw_proof::key::Secret;
 use seesaw_protocol::kept::{Request, Response};
 
+use super::crowd::{Random, decode};
 use super::keeping::{MemoryStore, Words};
 use super::*;
 use crate::shared::limits::{PURGE_DELAY, SLACK_BYTES};
@@ -15,16 +16,6 @@ const SEEDS: u64 = 40;
 
 /// Rows come and go in groups of this many, so that half an edit would show.
 const GROUP: usize = 3;
-
-/// Lehmer's generator.
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, bound: usize) -> usize {
-        self.0 = self.0 * 48_271 % 0x7fff_ffff;
-        usize::try_from(self.0).unwrap() % bound
-    }
-}
 
 /// A page's awaited request.
 enum Trip {
@@ -126,14 +117,9 @@ impl World {
     }
 }
 
-fn decode(piece: &[u8]) -> Tree {
-    let (_, _, tree): (u8, RoomTime, Tree) = frame::decode(piece).unwrap();
-    tree
-}
-
 fn run(seed: u64) {
     let mut world = World {
-        random: Random(seed * 7_919),
+        random: Random::new(seed),
         now: Instant::default(),
         store: MemoryStore::default(),
         page_count: 0,

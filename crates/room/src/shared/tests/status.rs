@@ -15,8 +15,7 @@ impl Script {
     fn alone_in_kept_room() -> Self {
         let mut script = Self::new(config(0, Opening::Join), true);
         let keep = Keep::Everywhere(Secret([7; 32]));
-        script.session.parts_mut().0.keeping =
-            Keeping::new::<Plain<Board>>(keep, &Secret([1; 32]), script.now);
+        script.session.parts_mut().0.keeping = Keeping::new(keep, &Secret([1; 32]), script.now);
         script.pass(60 * SECOND);
         script
     }

@@ -26,7 +26,7 @@ impl Visit {
         let mut script = Script::host(1);
         let keep = Keep::Everywhere(Secret([7; 32]));
         script.session.parts_mut().0.keeping =
-            Keeping::new::<Plain<Board>>(keep, &Secret([number; 32]), script.now);
+            Keeping::new(keep, &Secret([number; 32]), script.now);
         script.input(Input::Tick);
         Self { script, device: MemoryStore::default(), server }
     }
@@ -266,11 +266,18 @@ fn pieces_that_are_too_large_together_are_reported_and_stay_in_the_store() {
 }
 
 #[test]
-fn an_answer_with_more_pieces_than_a_room_can_have_confirms_nothing() {
-    for (pieces, kept) in [(PIECES, Kept::OnServer), (PIECES + 1, Kept::OnDevice)] {
+fn an_answer_with_more_pieces_than_a_room_can_have_is_an_error_and_confirms_nothing() {
+    for (pieces, kept, error) in [
+        (PIECES, Kept::OnServer, Error::Forged),
+        (PIECES + 1, Kept::OnDevice, Error::NotKept(Refusal::Failed)),
+    ] {
         let mut server = MemoryStore::default();
         server.pieces.extend((0..pieces as u128).map(|id| (id.to_be_bytes(), Vec::new())));
-        assert_eq!(Visit::new(1, server).script.session.kept(), kept);
+
+        let mut visit = Visit::new(1, server);
+
+        assert_eq!(visit.script.session.kept(), kept);
+        assert_eq!(visit.script.session.poll_error(), Some(error));
     }
 }
 

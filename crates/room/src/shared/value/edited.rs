@@ -126,30 +126,46 @@ impl<T: Shared> Value for Edited<T> {
         self.document.tree().size()
     }
 
+    fn as_delta(&self) -> &Tree {
+        self.document.tree()
+    }
+
+    fn size_of(delta: &Tree) -> usize {
+        delta.size()
+    }
+
     fn weigh(delta: &Tree) -> usize {
         delta.node_bytes()
     }
 
-    fn weight(&self) -> usize {
-        Self::weigh(self.document.tree())
+    fn missing(known: &Tree, delta: &Tree) -> Option<Tree> {
+        known.missing(delta)
     }
 
     const CAN_SPLIT: bool = true;
 
-    fn outdates(&self, piece: &Tree) -> bool {
-        self.document.tree().outdates(piece)
+    fn outdates(by: &Tree, piece: &Tree) -> bool {
+        by.outdates(piece)
     }
 
-    fn prune(&self, piece: &Tree, limit: usize) -> Option<Tree> {
-        self.document.tree().prune(piece, limit)
+    fn overlaps(one: &Tree, other: &Tree) -> bool {
+        one.overlaps(other)
+    }
+
+    fn removals(delta: &Tree) -> Option<Tree> {
+        delta.removals()
+    }
+
+    fn prune(state: &Tree, piece: &Tree, limit: usize) -> Option<Tree> {
+        state.prune(piece, limit)
     }
 
     fn is_oversized(piece: &Tree) -> bool {
         piece.is_oversized(limits::SMALL_PIECE_BYTES)
     }
 
-    fn split(&self, old: &[&Tree], staying: &[&Tree]) -> Vec<(Tree, Vec<usize>)> {
-        self.document.tree().split(old, staying, limits::SMALL_PIECE_BYTES)
+    fn next_part(state: &Tree, oversized: &Tree, others: &[&Tree]) -> (Tree, bool) {
+        state.next_part(oversized, others, limits::SMALL_PIECE_BYTES)
     }
 
     /// A constant, because these pages compare their states by exchanging summaries, and ignore the hash.
@@ -174,10 +190,6 @@ impl<T: Shared> Value for Edited<T> {
         limit: usize,
     ) -> Result<Option<Cow<'a, Tree>>, Error> {
         Ok(self.document.merge(delta, limit)?.map(Cow::Owned))
-    }
-
-    fn absorb(known: &mut Tree, delta: Tree) -> Option<Tree> {
-        known.absorb(&delta)
     }
 
     fn edit(

@@ -61,13 +61,18 @@ impl<T: State> Value for Plain<T> {
         self.size_bound
     }
 
-    /// A constant, because of any two deltas of an unknown lattice, one may remove data from the other.
-    fn weigh(_: &T) -> usize {
-        1
+    fn as_delta(&self) -> &T {
+        &self.state
     }
 
-    fn weight(&self) -> usize {
-        Self::weigh(&self.state)
+    fn size_of(delta: &T) -> usize {
+        frame::encode(delta).len()
+    }
+
+    /// The whole delta, if any part of it is new.
+    fn missing(known: &T, delta: &T) -> Option<T> {
+        let is_new = known.clone().merge(delta);
+        is_new.then(|| delta.clone())
     }
 
     fn hash(&mut self) -> u64 {
@@ -118,12 +123,6 @@ impl<T: State> Value for Plain<T> {
             self.encoded = Some(encoded.into());
         }
         Ok(Some(Cow::Borrowed(delta)))
-    }
-
-    /// Joins `delta` into `known`. Returns the whole delta if any part of it was new.
-    fn absorb(known: &mut T, delta: T) -> Option<T> {
-        let has_changed = known.merge(&delta);
-        has_changed.then_some(delta)
     }
 
     /// Lets `edit` fill in an empty delta, and merges that. Returns the delta if it has changed the state.

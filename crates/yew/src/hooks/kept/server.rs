@@ -8,6 +8,7 @@ use js_sys::{Function, Object, Promise, Reflect, Uint8Array};
 use seesaw_protocol::kept::{ROOM_BYTES, ROUTE, Refusal, Request, Response};
 use seesaw_protocol::time::Instant;
 use seesaw_room::shared::ServerTime;
+use seesaw_room::shared::limits::CLOSING_REQUEST_BYTES;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::AbortController;
@@ -15,10 +16,6 @@ use web_sys::AbortController;
 use crate::hooks::server_time;
 use crate::shell::web::{property, window};
 use crate::shell::{clock, net};
-
-/// The largest body that is sent with `keepalive`, which lets a request outlive its page. Browsers limit all such
-/// bodies to 64 kB in total.
-const MAX_KEEPALIVE_BYTES: usize = 16_000;
 
 /// A request fails when nothing has arrived for this long. A page can't see the progress of an upload, so each byte
 /// that it sends adds [`UPLOAD_PER_BYTE`] to the first wait.
@@ -58,7 +55,8 @@ impl Exchange {
         for (name, value) in [
             ("method", "POST".into()),
             ("body", Uint8Array::from(&body[..]).into()),
-            ("keepalive", (body.len() <= MAX_KEEPALIVE_BYTES).into()),
+            // This lets the request outlive its page.
+            ("keepalive", (body.len() <= CLOSING_REQUEST_BYTES).into()),
             ("signal", JsValue::from(abort.signal())),
         ] {
             Reflect::set(&options, &name.into(), &value)?;
