@@ -11,7 +11,7 @@
 //!   random rows. Our page joins the ticks of a burst in its stores, while Yjs stores each tick. For *all that follows*,
 //!   a checkbox is clicked 30 times, 107 ms apart. The figure is the CPU time of the page's main thread until 0.6
 //!   s after the last click, divided by 30. It includes rendering, sending and storing, and with `--keep-rooms` also the
-//!   writes to the server. The clicks begin once the pages have purged what the bursts have overwritten.
+//!   writes to the server. The clicks begin once the devices are purged of what the bursts have overwritten.
 //! - **Opening.** Each page opens its long list 15 times from IndexedDB, with its code in the cache and no other page
 //!   online. The time ends when the rows are in the document. The application's code starts in `main`, or after the
 //!   imports.
@@ -20,11 +20,15 @@
 //!   figure is all that a page stores which joins afterwards. That of Yjs is the length of `encodeStateAsUpdate`.
 //! - **Visitors.** Two browsers that know a long list visit it in turn, and each ticks a row that nobody has ticked. The
 //!   figures are the bodies of the last visitor's requests to the server's store, and of their responses.
+//! - **Twelve writers.** Twelve browsers in one room each add ten rows, which take about 800 bytes, every two seconds for
+//!   a minute. The figures are the medians of what a page sends to the server's store, without the requests' lists of
+//!   known pieces, and of what it gets.
 //! - **A returning peer.** The figure for Yjs is a state vector and an update in each direction, without a network.
 //! - **Beside another build** of our page, whose `dist` folder is the argument. That build is measured with
 //!   `--keep-rooms`, and it also makes lists which this build then ticks and opens.
 
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use anyhow::{Result, ensure};
 use e2e::{
@@ -42,6 +46,10 @@ const TURNS: usize = 5;
 const OPENINGS: usize = 15;
 const NEWCOMERS: usize = 3;
 const VISITS: usize = 4;
+const WRITERS: usize = 12;
+
+/// How often each of the [`WRITERS`] adds ten rows.
+const WRITES: usize = 31;
 
 /// An odd multiple of the ten rows that a page shows, so that they all end ticked.
 const TICKS: u8 = 30;
@@ -69,6 +77,10 @@ const TICK: &str = "const pause = ms => new Promise(resolve => setTimeout(resolv
         await pause(107);
     }
     await pause(600);";
+
+/// Adds ten rows every two seconds, without keeping the caller waiting.
+const WRITE: &str = "for (let writes = 0; writes < arguments[0]; writes++)
+        setTimeout(() => document.getElementById('short').click(), 2000 * writes);";
 
 /// The time of one call in each of seven bursts of 40, in milliseconds.
 const BURSTS: &str = "const times = [], button = document.getElementById('burst');
@@ -113,12 +125,16 @@ const QUIET: &str = "const result = request => new Promise((resolve, reject) =>
         await new Promise(resolve => setTimeout(resolve, 2500));
     }";
 
-/// Adds up in `traffic` the bytes that the page sends to the server's store, and those that it gets.
+/// Adds up in `traffic` the bytes that the page sends to the server's store, and those that it gets. `listed` is the
+/// part of the former that lists known pieces. Their number is a varint after the version and the access token.
 const METER: &str = "window.traffic = [0, 0];
+    window.listed = 0;
     window.fetch = (send => async (url, options) => {
         const response = await send(url, options);
         if (String(url).endsWith('kept-rooms')) {
             traffic[0] += options.body.length;
+            const [low, high] = options.body.slice(33, 35);
+            listed += 16 * (low < 128 ? low : low - 128 + 128 * high);
             response.clone().arrayBuffer().then(body => { traffic[1] += body.byteLength; });
         }
         return response;
@@ -137,6 +153,8 @@ struct Side {
     bytes_after_churn: f64,
     /// The bytes that a returning visitor sends, and those that she gets.
     traffic: [f64; 2],
+    /// The bytes that each of the [`WRITERS`] sends, and those that each gets.
+    writers_traffic: [Vec<f64>; 2],
 }
 
 /// A site that has the files of two builds.
@@ -247,11 +265,21 @@ async fn measure(testbed: &Testbed) -> Result<(Vec<Side>, f64)> {
     for page in [&ana, &ben] {
         page.browser().add_preload_script(METER).await?;
     }
-    for (index, side) in sides.iter_mut().enumerate() {
-        let has_store = index == 0 || index > 2;
-        if has_store {
-            side.traffic = side.visit_in_turn([&ana, &ben]).await?;
-        }
+    let with_store = sides.iter_mut().enumerate().filter(|(index, _)| *index == 0 || *index > 2);
+    let mut with_store = Vec::from_iter(with_store.map(|(_, side)| side));
+    for side in &mut with_store {
+        side.traffic = side.visit_in_turn([&ana, &ben]).await?;
+    }
+
+    // This comes last, because so many browsers would disturb the times.
+    let mut writers = vec![ana, ben];
+    while writers.len() < WRITERS {
+        let writer = testbed.player(&format!("writer-{}", writers.len()), Device::Desktop).await?;
+        writer.browser().add_preload_script(METER).await?;
+        writers.push(writer);
+    }
+    for side in with_store {
+        side.writers_traffic = write_together(&writers, &side.home).await?;
     }
     Ok((sides, bytes_of_return))
 }
@@ -318,6 +346,36 @@ impl List {
         until_page(ben, &format!("{} === '{unticked}'", boxes("box.checked"))).await?;
         settle(pages).await
     }
+}
+
+/// Lets all pages add rows to one list at the same time. Returns the bytes that each has sent, and those that each got.
+async fn write_together(writers: &[Rc<Player>], home: &str) -> Result<[Vec<f64>; 2]> {
+    create(&writers[0], home).await?;
+    for guest in &writers[1..] {
+        join(&writers[0], guest).await?;
+    }
+    for writer in writers {
+        writer.browser().script::<()>(WRITE, vec![WRITES.into()]).await?;
+    }
+    // One wait for all rows would exceed its time limit.
+    for writes in 1..=WRITES {
+        let rows = 10 * writes * writers.len();
+        until_page(&writers[0], &format!("document.querySelector('output').textContent >= {rows}"))
+            .await?;
+    }
+
+    let mut traffic = [Vec::new(), Vec::new()];
+    for writer in writers {
+        until_length(writer, 10 * WRITES * writers.len()).await?;
+        until_saved(writer).await?;
+        let [sent, got]: [f64; 2] = run(writer, "return [traffic[0] - listed, traffic[1]]").await?;
+        traffic[0].push(sent);
+        traffic[1].push(got);
+    }
+    for writer in writers {
+        leave(writer).await?;
+    }
+    Ok(traffic)
 }
 
 /// Adds and removes 100,000 rows. Returns the bytes of the state. Ours are all that a page stores which joins
@@ -437,6 +495,8 @@ fn print_beside(sides: [&Side; 3]) {
             row("the opening, from the code's start", |side| &side.from_code_start),
             row("a returning visitor sends, in bytes", |side| &side.traffic[..1]),
             row("a returning visitor gets, in bytes", |side| &side.traffic[1..]),
+            row("one of twelve writers sends, in bytes", |side| &side.writers_traffic[0]),
+            row("one of twelve writers gets, in bytes", |side| &side.writers_traffic[1]),
         ],
     );
 }
@@ -468,6 +528,7 @@ fn print(sides: [&Side; 3], bytes_of_return: f64) {
     rows.extend(tick("a tick on the other page", |list| &list.work[1]));
     let [short, long] = sides[0].lists.each_ref().map(|list| median(&list.from_server));
     let [sent, got] = sides[0].traffic;
+    let [writer_sent, writer_got] = sides[0].writers_traffic.each_ref().map(|it| median(it));
     rows.extend([
         row("10,000 stored rows, from the page's start, in ms", &|it| median(&it.from_page_start)),
         row("10,000 stored rows, from the code's start, in ms", &|it| median(&it.from_code_start)),
@@ -483,6 +544,8 @@ fn print(sides: [&Side; 3], bytes_of_return: f64) {
         row("20 rows that are left of 100,000, in bytes", &|side| side.bytes_after_churn),
         json!(["a visitor who ticks a row sends, in bytes", sent, null, null, null, null]),
         json!(["that visitor gets, in bytes", got, null, null, null, null]),
+        json!(["one of twelve writers sends, in bytes", writer_sent, null, null, null, null]),
+        json!(["that writer gets, in bytes", writer_got, null, null, null, null]),
         json!(["a peer returns with one tick, in bytes", null, null, bytes_of_return, null, null]),
     ]);
     print_table(
