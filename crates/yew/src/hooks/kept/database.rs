@@ -209,7 +209,10 @@ async fn begin_transaction(store: &str) -> Result<(Transaction, ObjectStore), Fa
         database.close();
         return Ok(begun);
     }
-    CONNECTION.set(Some(Rc::new(database)));
+    if let Some(failed) = CONNECTION.replace(Some(Rc::new(database))) {
+        // It may still be open, and would then block whoever deletes or upgrades the database.
+        failed.close();
+    }
     begin_if_connected(store)
 }
 
