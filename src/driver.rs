@@ -34,7 +34,7 @@ use crate::browser::canvas::Canvas;
 use crate::browser::{clock, online, page_lifecycle};
 use crate::input::presses::PressListeners;
 use crate::report;
-use crate::view_model::{self, Contact, GameView, Press, Seat, Statistics, Traffic};
+use crate::view_model::{self, Contact, GameView, Press, RunningRule, Seat, Statistics, Traffic};
 
 pub(crate) use backend::{BackendChoice, prepare, warm_up};
 pub(crate) use reception::ReceptionDriver;
@@ -330,8 +330,9 @@ impl Driver {
             self.slow_connections.borrow_mut().log_changes(snapshot, now);
         }
 
-        // The listeners, the wake lock and the timer follow every snapshot, even one that is not published.
+        // The listeners, the metronome, the wake lock and the timer follow every snapshot, published or not.
         self.press_listeners.follow(snapshot);
+        self.screen.canvas().follow_twist(RunningRule::of(snapshot, now), view.penalty);
         self.awake.follow(view_model::Wakefulness::of(snapshot));
         self.screen.draw_at(view_model::next_change(snapshot).map(|wait| now + wait));
 

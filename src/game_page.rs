@@ -28,6 +28,7 @@ mod reception;
 mod records;
 mod sharing;
 mod statistics;
+mod ticks;
 mod view;
 mod way_back;
 mod window_state;
@@ -57,7 +58,7 @@ use crate::driver;
 use crate::input::cooldown::Cooldown;
 use crate::storage::{identity, solo_result};
 use crate::text;
-use crate::view_model::{self, Effect, GameView, Page};
+use crate::view_model::{self, Effect, GameView, News, Page};
 
 pub(crate) use knock::{KnockPage, KnockPageProps, KnockTarget};
 pub(crate) use way_back::{WayBack, WayBackProps};
@@ -348,10 +349,7 @@ impl GamePage {
     /// the counts in a round, are batched and rendered after [`MAX_RENDER_DELAY_MS`].
     fn show_view(&mut self, ctx: &Context<Self>, layer: Layer, new_view: &Rc<GameView>) -> bool {
         let Some(playing) = self.layers.playing_mut(layer) else { return false };
-        let can_defer_render = playing.shown().view().is_some_and(|old| {
-            old.eq_ignoring_snapshot(new_view)
-                && view_model::can_defer_render(&old.snapshot, &new_view.snapshot)
-        });
+        let can_defer_render = playing.shown().view().is_some_and(|old| old.can_defer(new_view));
         playing.show(new_view);
         if layer == Layer::Game {
             self.reception.follow(Some(playing));
@@ -411,7 +409,8 @@ impl GamePage {
             }
             Effect::AnnounceToScreenReader(news) => {
                 self.notices.announce(news, playing);
-                return true;
+                // A missed beat may come with every press, so it waits for the next render like the counts do.
+                return !matches!(news, News::OffBeat(_));
             }
             Effect::React(player, reaction) => feedback::show_reaction(player, reaction),
             Effect::ToastReconnected => {

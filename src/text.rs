@@ -69,7 +69,7 @@ pub(crate) use result::{
 };
 pub(crate) use scorecard::{Cell, ScorecardText};
 pub(crate) use seesaw_catalogue::{fill, fill_in};
-pub(crate) use show::{feat, final_stakes, late_start, special, title};
+pub(crate) use show::{feat, late_start, special, stakes, timing, title};
 pub(crate) use standing::{coming_up, outlook, round_note};
 pub(crate) use statistics::statistics;
 pub(crate) use words::Words;
@@ -210,6 +210,7 @@ pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot, mode: GameMod
         // Amber says "stop" too, because speaking the word takes as long as the amber light lasts.
         News::Light(Light::Amber | Light::Red) => words.stop().into(),
         News::Rule(Twist::Arrow) => format!("{} {}", words.arrow_rule(), words.arrow_by_ear()),
+        News::Rule(Twist::Beat) => format!("{} {}", words.beat_rule(), words.beat_by_ear()),
         News::Rule(twist) => words.twist_rule(twist).into(),
         News::Arrow(side) => words.side_name(side).into(),
         News::OffBeat(foul) => words.foul(foul).into(),

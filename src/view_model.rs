@@ -47,15 +47,16 @@ pub(crate) use round::canvas;
 pub(crate) use round::duel::{Duellist, Seat, Seating, adapt_for_shared_screen};
 pub(crate) use round::fingers::{FingerEvent, Fingers, Stream, TouchPhase};
 pub(crate) use round::frame_schedule::FrameSchedule;
+pub(crate) use round::metronome::upcoming_ticks;
 pub(crate) use round::news::News;
 pub(crate) use round::numbers::{
-    Balance, Time, arrow, can_defer_render, count, is_blind, is_running, look_alike, missing_side,
+    Balance, Time, arrow, count, has_beat, is_blind, is_running, look_alike, missing_side,
     next_change, pot_permille, seconds, sums,
 };
 pub(crate) use round::press_log::{PlayedRound, PressLog};
 pub(crate) use round::race::Race;
 pub(crate) use round::recording::Recording;
-pub(crate) use round::running_arrow::RunningArrow;
+pub(crate) use round::running_rule::{RunningRule, UnderArrow};
 pub(crate) use round::sounds::Note;
 pub(crate) use shared::character::{Character, Mood, Stroke};
 pub(crate) use shared::connection::ConnectionQuality;

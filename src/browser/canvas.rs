@@ -20,9 +20,9 @@ use web_sys::HtmlCanvasElement;
 use self::layout::Layout;
 use self::painter::Painter;
 use self::watch::Watch;
-use crate::browser::{self, motion};
-use crate::view_model::Race;
+use crate::browser::{self, clock, motion};
 use crate::view_model::canvas::{Caption, Scene, Show};
+use crate::view_model::{Penalty, Race, RunningRule};
 
 /// The global function `(name, left, right) => …` that a measuring script may define. In each frame, it is called once
 /// for every player that the canvas shows in a race or a duel.
@@ -35,6 +35,8 @@ pub(crate) struct Canvas(Rc<RefCell<State>>);
 #[derive(Default)]
 struct State {
     show: Show,
+    rule: Option<RunningRule>,
+    penalty: Penalty,
     /// The time of the last frame.
     now_ms: f64,
     surface: Option<Surface>,
@@ -88,6 +90,13 @@ impl Canvas {
         self.0.borrow_mut().show.advance(snapshot);
     }
 
+    /// Takes the round's twist for the next frames.
+    pub(crate) fn follow_twist(&self, rule: Option<RunningRule>, penalty: Penalty) {
+        let mut state = self.0.borrow_mut();
+        state.rule = rule;
+        state.penalty = penalty;
+    }
+
     /// Whether the canvas needs another frame, even without a new snapshot.
     pub(crate) fn is_moving(&self) -> bool {
         let state = self.0.borrow();
@@ -102,9 +111,13 @@ impl Canvas {
 
     /// Draws the present picture, unless the canvas has it.
     fn paint(&self) {
-        let State { show, now_ms, surface: Some(surface) } = &mut *self.0.borrow_mut() else {
+        let State { show, rule, penalty, now_ms, surface: Some(surface) } =
+            &mut *self.0.borrow_mut()
+        else {
             return;
         };
+        // The metronome follows the clock by which presses are judged.
+        show.set_twist(rule.and_then(|rule| rule.swing(clock::now())), *penalty);
         let scene =
             show.scene(&surface.layout.slots, surface.caption, *now_ms, motion::is_reduced());
         let Some(snapshot) = show.snapshot() else { return };

@@ -6,8 +6,9 @@
 use core::cell::RefCell;
 
 use wasm_bindgen::JsValue;
-use web_sys::{AudioContext, AudioContextState, OscillatorType};
+use web_sys::{AudioContext, AudioContextState, OscillatorNode, OscillatorType};
 
+use crate::browser;
 use crate::view_model::Note;
 
 /// The gain at which a note begins: loud enough for a party, and not so loud that it startles.
@@ -59,13 +60,41 @@ pub(crate) fn play(notes: &[Note]) {
         let Some(context) = context.as_ref().filter(running) else { return };
         for note in notes {
             // The round goes on without a note that can't be played.
-            let _ = tone(context, note);
+            let _ = tone(context, note, context.current_time());
         }
     });
 }
 
-fn tone(context: &AudioContext, note: &Note) -> Result<(), JsValue> {
-    let from = context.current_time() + note.at_secs;
+/// Notes that wait for their time on the audio clock. Dropping this cancels them.
+pub(crate) struct Scheduled(Vec<OscillatorNode>);
+
+impl Drop for Scheduled {
+    fn drop(&mut self) {
+        for oscillator in &self.0 {
+            // This fails only for an oscillator that was never started.
+            let _ = oscillator.stop();
+        }
+    }
+}
+
+/// Schedules notes so that they are heard in `delay_secs`. Returns `None` if it is too late for that, or if the audio
+/// context does not run.
+pub(crate) fn schedule(notes: &[Note], delay_secs: f64) -> Option<Scheduled> {
+    CONTEXT.with_borrow(|context| {
+        let context = context.as_ref().filter(|it| it.state() == AudioContextState::Running)?;
+        // Wireless headphones are a fifth of a second late. Not every browser tells.
+        let latency_secs = browser::property(context, "outputLatency").as_f64().unwrap_or(0.0);
+        if delay_secs < latency_secs {
+            return None;
+        }
+        let start = context.current_time() + delay_secs - latency_secs;
+        Some(Scheduled(notes.iter().filter_map(|note| tone(context, note, start).ok()).collect()))
+    })
+}
+
+/// Plays a note of a sound that begins at `start` on the audio clock.
+fn tone(context: &AudioContext, note: &Note, start: f64) -> Result<OscillatorNode, JsValue> {
+    let from = start + note.at_secs;
     let until = from + note.fades_in_secs;
     let oscillator = context.create_oscillator()?;
     let gain = context.create_gain()?;
@@ -77,5 +106,6 @@ fn tone(context: &AudioContext, note: &Note) -> Result<(), JsValue> {
     oscillator.connect_with_audio_node(&gain)?;
     gain.connect_with_audio_node(&context.destination())?;
     oscillator.start_with_when(from)?;
-    oscillator.stop_with_when(until)
+    oscillator.stop_with_when(until)?;
+    Ok(oscillator)
 }

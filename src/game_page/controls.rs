@@ -1,5 +1,6 @@
 //! Controls and labels that several pages of a game share, and that depend on the state of the game page.
 
+use game::{Phase, Snapshot};
 use yew::prelude::*;
 
 use super::layers::Layer;
@@ -9,19 +10,29 @@ use crate::components::icon;
 use crate::components::{Preference, Switch};
 use crate::storage::{person, preferences};
 use crate::text::Words;
+use crate::view_model;
 
 /// The offer to turn the sounds on, while it is due. A phone shows only its icon, which says that they are off.
 pub(super) fn sound_offer(ctx: &Context<GamePage>) -> Option<Html> {
-    if !preferences::is_sound_offer_due() {
-        return None;
-    }
+    preferences::is_sound_offer_due().then(|| sound_button(ctx, "offer"))
+}
+
+/// The same offer in the countdown of a round with a beat. It is made whenever the sounds are off, because the beat is
+/// easier by ear.
+pub(super) fn sound_offer_for_beat(ctx: &Context<GamePage>, snapshot: &Snapshot) -> Option<Html> {
+    let is_counting_in =
+        matches!(snapshot.phase, Phase::Countdown { .. }) && view_model::has_beat(snapshot);
+    (is_counting_in && !preferences::wants_sounds()).then(|| sound_button(ctx, "by-ear"))
+}
+
+fn sound_button(ctx: &Context<GamePage>, class: &'static str) -> Html {
     let words = ctx.props().language.words();
     let onclick = ctx.props().on_preference.reform(|_| Preference::Sounds(true));
-    Some(html! {
-        <button type="button" class="offer" {onclick}>
+    html! {
+        <button type="button" {class} {onclick}>
             { icon::icon(icon::SILENT) }<span>{ words.sound_on() }</span>
         </button>
-    })
+    }
 }
 
 /// The switch that shows or hides other players' reactions.

@@ -7,6 +7,7 @@ use game::gesture::Reaction;
 use gloo::events::EventListener;
 use seesaw_protocol::id::PlayerId;
 
+use super::ticks::Ticks;
 use crate::browser::{self, page_lifecycle, reactions, sound, vibration};
 use crate::driver::Callbacks;
 use crate::storage::preferences;
@@ -27,7 +28,12 @@ pub(super) fn with_cues(page_callbacks: Callbacks, mode: GameMode) -> (Callbacks
             shared_cues.borrow_mut().handle_tab_hidden();
         }
     });
+    let ticks = RefCell::new(Ticks::default());
     let on_view = page_callbacks.on_view.reform(move |view: Rc<GameView>| {
+        // A view that repeats its snapshot has the time of an earlier instant.
+        if !cues.borrow().has_seen(&view.snapshot) {
+            ticks.borrow_mut().follow(&view.snapshot);
+        }
         for cue in cues.borrow_mut().follow(&view) {
             play(cue);
         }

@@ -3,7 +3,7 @@
 use practice::Ghost;
 use yew::prelude::*;
 
-use super::controls::{reactions, sound_offer};
+use super::controls::{reactions, sound_offer, sound_offer_for_beat};
 use super::playing::Playing;
 use super::{GamePage, Msg, challenge, entry, sharing};
 use crate::browser::address;
@@ -55,7 +55,8 @@ pub(super) fn draw(
         _ => {
             let is_solo = shown.mode() == GameMode::Practice;
             html! {
-                <Round {snapshot} {is_solo} canvas={driver.canvas()} penalty={view.penalty} on_press={driver.on_press()} />
+                <Round {snapshot} {is_solo} canvas={driver.canvas()} penalty={view.penalty} on_press={driver.on_press()}
+                    sound_offer={sound_offer_for_beat(ctx, snapshot)} />
             }
         }
     }

@@ -47,9 +47,17 @@ struct Reading {
     buttons: Vec<bool>,
     axes: Vec<f64>,
     is_standard: bool,
+    /// The time stamp of the device's last change, in milliseconds, if the browser has one.
+    changed_at_ms: Option<f64>,
 }
 
 impl Reading {
+    /// The time stamp of a press that is new in this reading. A busy page reads late, so it is the device's own time.
+    /// That is kept between the previous reading and this one, because old browsers take it from another clock.
+    fn press_time_ms(&self, previous_reading_ms: f64, now_ms: f64) -> f64 {
+        self.changed_at_ms.unwrap_or(now_ms).max(previous_reading_ms).min(now_ms)
+    }
+
     /// Whether any of these buttons is down.
     fn is_any_down(&self, buttons: &[usize]) -> bool {
         buttons.iter().any(|&index| self.buttons.get(index) == Some(&true))
@@ -163,6 +171,16 @@ impl Pads {
         changes.into_iter().map(with_number).collect()
     }
 
+    /// The one among `readings` that comes from the device with this number.
+    fn reading_of<'a>(
+        &self,
+        number: usize,
+        readings: &'a [(DeviceId, Reading)],
+    ) -> Option<&'a Reading> {
+        let device = self.devices_by_number.get(number)?;
+        readings.iter().find(|(other, _)| other == device).map(|(_, reading)| reading)
+    }
+
     /// The state of a device; `None` if it was not connected at the last reading.
     fn pad(&self, device: &DeviceId) -> Option<Pad> {
         self.connected.iter().find(|(known, _)| known == device).map(|&(_, pad)| pad)
@@ -266,9 +284,11 @@ fn start_polling(
     // The number of gamepads with a confirming button down. It starts at the maximum so that the first reading never
     // confirms: a button that is already down has confirmed the previous page, or is stuck.
     let mut previous_confirm_count = usize::MAX;
+    let mut previous_reading_ms = clock::time_stamp();
     Interval::new(INTERVAL_MS, move || {
         let readings: Vec<_> =
             connected().map(|(device, gamepad)| (device, reading(&gamepad))).collect();
+        let now_ms = clock::time_stamp();
 
         let confirm_count =
             readings.iter().filter(|(_, reading)| reading.is_any_down(&CONFIRM_BUTTONS)).count();
@@ -287,9 +307,13 @@ fn start_polling(
                 paddles::set_held(direction, is_down);
             }
             if let Some(number) = number {
-                on_press((number, (direction, clock::time_stamp())));
+                let reading = pads.borrow().reading_of(number, &readings);
+                let at_ms =
+                    reading.map_or(now_ms, |it| it.press_time_ms(previous_reading_ms, now_ms));
+                on_press((number, (direction, at_ms)));
             }
         }
+        previous_reading_ms = now_ms;
     })
 }
 
@@ -309,6 +333,7 @@ fn reading(gamepad: &JsValue) -> Reading {
         buttons: list("buttons").iter().map(|button| browser::has(&button, "pressed")).collect(),
         axes: list("axes").iter().map(|axis| axis.as_f64().unwrap_or_default()).collect(),
         is_standard: browser::property(gamepad, "mapping") == "standard",
+        changed_at_ms: browser::property(gamepad, "timestamp").as_f64(),
     }
 }
 
@@ -316,6 +341,17 @@ fn reading(gamepad: &JsValue) -> Reading {
 mod tests {
     use super::*;
     use Direction::{Left, Right};
+
+    #[test]
+    fn a_press_that_is_read_late_has_the_time_of_its_gamepad() {
+        let time = |changed_at_ms| {
+            Reading { changed_at_ms, ..Reading::default() }.press_time_ms(1_000.0, 1_100.0)
+        };
+        assert_eq!(time(Some(1_020.0)), 1_020.0);
+        assert_eq!(time(None), 1_100.0);
+        assert_eq!(time(Some(0.0)), 1_000.0);
+        assert_eq!(time(Some(1e12)), 1_100.0);
+    }
 
     /// The presses of a gamepad with these readings.
     fn presses(readings: impl IntoIterator<Item = Reading>) -> Vec<Direction> {

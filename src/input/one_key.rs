@@ -4,13 +4,14 @@ use core::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use game::Direction;
+use game::stage::RoundId;
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, KeyboardEvent};
 
 use super::{keyboard, paddles};
 use crate::browser;
-use crate::view_model::Press;
+use crate::view_model::{Press, UnderArrow};
 
 type Handler = dyn Fn(&RefCell<State>, &Event);
 
@@ -27,16 +28,18 @@ struct State {
     held_key: Option<String>,
     /// Whether the focus is merely where a click or a closed sheet has left it.
     is_focus_left_over: bool,
+    /// The last round with an arrow, and the key that came first in it, by its name and its place on the keyboard.
+    first_under_arrow: Option<(RoundId, (String, u32))>,
 }
 
 impl OneKey {
     /// Calls `on_press` for each Space and Enter while `is_wanted` returns true. While `in_round` is set, these keys
-    /// count even if a button of the page has the focus. The sides take turns, unless `prescribed_side` has one for
+    /// count even if a button of the page has the focus. The sides take turns, unless `under_arrow` has a side for
     /// the time stamp of the press.
     pub(crate) fn listen(
         in_round: Rc<Cell<bool>>,
         is_wanted: fn() -> bool,
-        prescribed_side: impl Fn(f64) -> Option<Direction> + 'static,
+        under_arrow: impl Fn(f64) -> Option<UnderArrow> + 'static,
         on_press: impl Fn(Press) + 'static,
     ) -> Self {
         let state = Rc::new(RefCell::new(State::default()));
@@ -62,10 +65,16 @@ impl OneKey {
             }
             event.prevent_default();
 
+            let arrow = under_arrow(event.time_stamp());
+            if let Some(round) = arrow.and_then(|arrow| arrow.round)
+                && !state.borrow_mut().admit_under_arrow(round, (key.key(), key.location()))
+            {
+                return;
+            }
             let pressed = state.borrow_mut().handle_key_down(key.key(), key.repeat());
             let Some(mut side) = pressed else { return };
-            if let Some(prescribed) = prescribed_side(event.time_stamp()) {
-                side = prescribed;
+            if let Some(arrow) = arrow {
+                side = arrow.side;
                 state.borrow_mut().last_side = Some(side);
             }
             on_press((side, event.time_stamp()));
@@ -104,6 +113,18 @@ impl OneKey {
 }
 
 impl State {
+    /// Records a key in a round with an arrow, and returns whether it counts. Only the round's first key does. The arrow
+    /// chooses the side for the player, so two keys in turn would be faster than any finger that follows the arrow.
+    fn admit_under_arrow(&mut self, round: RoundId, key: (String, u32)) -> bool {
+        match &self.first_under_arrow {
+            Some((of, first)) if *of == round => *first == key,
+            _ => {
+                self.first_under_arrow = Some((round, key));
+                true
+            }
+        }
+    }
+
     /// Records a `keydown`. Returns the side to press, which alternates, or `None` if a held key is auto-repeating.
     fn handle_key_down(&mut self, key: String, is_repeated: bool) -> Option<Direction> {
         if is_repeated || self.held_key.as_ref() == Some(&key) {
@@ -142,6 +163,17 @@ fn is_for_control(event: &Event, in_round: bool, is_focus_left_over: bool) -> bo
 mod tests {
     use super::*;
     use Direction::{Left, Right};
+
+    #[test]
+    fn under_the_arrow_only_the_first_key_of_each_round_counts() {
+        let mut state = State::default();
+        let mut admit = |round_no, key: &str| {
+            state.admit_under_arrow(RoundId { match_no: 1, round_no }, (key.into(), 0))
+        };
+
+        assert_eq!([" ", "Enter", " "].map(|key| admit(1, key)), [true, false, true]);
+        assert_eq!(["Enter", " ", "Enter"].map(|key| admit(2, key)), [true, false, true]);
+    }
 
     #[test]
     fn one_key_presses_the_sides_in_turn_and_a_held_key_counts_once() {

@@ -12,7 +12,7 @@ use super::keyboard::Keyboard;
 use super::one_key::OneKey;
 use crate::browser::clock;
 use crate::storage::preferences;
-use crate::view_model::{self, Press, RunningArrow, Seat, Seating};
+use crate::view_model::{self, Press, RunningRule, Seat, Seating};
 
 /// Listens until it is dropped.
 pub(crate) struct PressListeners {
@@ -20,7 +20,7 @@ pub(crate) struct PressListeners {
     /// Shared with the key listeners. While it is set, they prevent the keys' default actions, such as scrolling.
     in_round: Rc<Cell<bool>>,
     /// Shared with the listener for one key.
-    arrow: Rc<Cell<Option<RunningArrow>>>,
+    rule: Rc<Cell<Option<RunningRule>>>,
     paddle_callbacks: [Callback<Press>; 2],
     gamepads: Gamepads,
     _keyboards: Vec<Keyboard>,
@@ -57,16 +57,16 @@ impl PressListeners {
                 on_own_press.clone(),
             )]
         };
-        let arrow = Rc::<Cell<Option<RunningArrow>>>::default();
-        let shared_arrow = Rc::clone(&arrow);
-        let prescribed_side = move |time_stamp_ms| {
+        let rule = Rc::<Cell<Option<RunningRule>>>::default();
+        let shared_rule = Rc::clone(&rule);
+        let under_arrow = move |time_stamp_ms| {
             let at = clock::of_event(time_stamp_ms, clock::now());
-            shared_arrow.get().map(|arrow| arrow.side_of_one_key(at))
+            shared_rule.get()?.under_arrow(at)
         };
         let _one_key = OneKey::listen(
             Rc::clone(&in_round),
             preferences::wants_one_key,
-            prescribed_side,
+            under_arrow,
             on_own_press,
         );
         let paddle_callbacks = Seat::ALL.map(|seat| handler_for_seat(seat).into());
@@ -77,7 +77,7 @@ impl PressListeners {
                 if is_duel { seating.borrow_mut().assign_gamepad(gamepad) } else { Seat::Second };
             on_press.emit((seat, press));
         });
-        Self { is_duel, in_round, arrow, paddle_callbacks, gamepads, _keyboards, _one_key }
+        Self { is_duel, in_round, rule, paddle_callbacks, gamepads, _keyboards, _one_key }
     }
 
     /// For each of [`Seat::ALL`], the callback of its paddles.
@@ -91,7 +91,7 @@ impl PressListeners {
         // not scroll the page.
         let is_tally = matches!(snapshot.phase, Phase::Tally { .. });
         self.in_round.set(view_model::is_running(snapshot) || is_tally);
-        self.arrow.set(RunningArrow::of(snapshot, clock::now()));
+        self.rule.set(RunningRule::of(snapshot, clock::now()));
         self.gamepads.set_wanted(self.is_duel || preferences::wants_extra_keys());
     }
 }

@@ -1,7 +1,7 @@
 //! The line above the paddles of a round. It says one thing at a time: how to play, which side is
 //! missing, what the twist asks for, or the player's place.
 
-use game::twist::{Foul, Light, Rule, Signal};
+use game::twist::{Light, Rule, Signal};
 use game::{Direction, Phase, Snapshot};
 use seesaw_protocol::profile::Participation;
 use yew::prelude::*;
@@ -29,12 +29,16 @@ pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty
         _ if !plays => words.you_watch().into(),
         _ if snapshot.starts_late => html! { <strong>{ words.you_start_late() }</strong> },
         _ if is_red => html! { <strong class="alarm">{ words.stop() }</strong> },
-        Phase::Playing { .. } if let Some(foul) = foul_to_show(penalty) => {
+        // A foul that costs a wait is shown during that wait. The metronome tells of a missed beat.
+        Phase::Playing { .. } if let Some(foul) = penalty.last_foul.filter(|_| penalty.is_held) => {
             // With a new key, each further foul shakes the words again.
             html! { <strong key={penalty.fouls} class="alarm foul">{ words.foul(foul) }</strong> }
         }
         _ if let Some(side) = arrow => key_to_press(words, side),
-        Phase::Playing { .. } if me.is_some_and(|me| me.positive + me.negative == 0) => {
+        Phase::Playing { .. }
+            if me.is_some_and(|me| me.positive + me.negative == 0)
+                && !view_model::has_beat(snapshot) =>
+        {
             let call = if signal == Some(Signal::Light(Light::Amber)) {
                 words.watch_out()
             } else {
@@ -70,8 +74,8 @@ fn playing(words: &Words, keys: Keys, snapshot: &Snapshot) -> Html {
         }
         return key_to_press(words, side);
     }
-    if let Some(Signal::Beat(_)) = snapshot.signal() {
-        return html! { <strong>{ words.on_the_beat() }</strong> };
+    if view_model::has_beat(snapshot) {
+        return html! { <strong>{ words.when_ball_lands() }</strong> };
     }
     match canvas::written(words, Drawable::Place, snapshot) {
         Some(place) if !view_model::is_blind(snapshot) => place,
@@ -81,9 +85,4 @@ fn playing(words: &Words, keys: Keys, snapshot: &Snapshot) -> Html {
 
 fn key_to_press(words: &Words, side: Direction) -> Html {
     html! { <strong>{ keycaps(text::arrow(side)) }{ " " }{ words.side_name(side) }</strong> }
-}
-
-/// A foul that costs a wait is shown during that wait. A missed beat is shown until a press counts.
-fn foul_to_show(penalty: Penalty) -> Option<Foul> {
-    penalty.last_foul.filter(|foul| penalty.is_held || foul.is_off_beat())
 }

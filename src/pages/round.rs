@@ -23,6 +23,9 @@ pub(crate) struct RoundProps {
     #[prop_or_default]
     pub(crate) penalty: Penalty,
     pub(crate) on_press: Callback<Press>,
+    /// The button that turns the sounds on, if they are off.
+    #[prop_or_default]
+    pub(crate) sound_offer: Option<Html>,
     /// Whether the opponents are bots or ghosts, against whom nobody plays for a pot.
     #[prop_or_default]
     pub(crate) is_solo: bool,
@@ -31,20 +34,22 @@ pub(crate) struct RoundProps {
 /// The clock, the race, this player's seesaw and the paddles.
 #[component]
 pub(crate) fn Round(
-    &RoundProps { ref snapshot, ref canvas, penalty, ref on_press, is_solo }: &RoundProps,
+    &RoundProps { ref snapshot, ref canvas, penalty, ref on_press, ref sound_offer, is_solo }: &RoundProps,
 ) -> Html {
     let words = use_words();
     let keys = use_keys();
     let canvas_element = use_canvas(canvas);
     let me = snapshot.player(snapshot.me).filter(|me| me.plays);
     let time = Time::of(snapshot);
-    let must_wait = snapshot.starts_late || penalty.is_held;
+    let twist = snapshot.rule().map(|_| if view_model::has_beat(snapshot) { "beat" } else { "" });
+    let players = snapshot.players.iter().filter(|player| player.plays).count();
     let is_start = matches!(time, Time::UntilStart(_)) && text::special(words, snapshot).is_none();
     // The thumbs come from the landing page, whose paddles are higher up.
     let onpointerdown = is_solo.then(|| taps_beside_paddles(on_press));
     // A click takes the focus from `ArrowKeys`, and screen readers must still pass the arrow keys to the page.
     let content = html! {
         <div class="round" role={me.map(|_| "application")} tabindex="-1" data-plays={me.map(|_| "")}
+            data-twist={twist} style={twist.map(|_| format!("--players: {players}"))}
             data-taps-anywhere={is_solo.then_some("")} {onpointerdown}>
             { canvas_element }
             { title(words, snapshot, me.and_then(|me| text::team(words, me.team))) }
@@ -66,9 +71,9 @@ pub(crate) fn Round(
                 }
             </div>
             { canvas::sand() }
-            { racetrack(words, snapshot, canvas.race()) }
+            { racetrack(words, snapshot, canvas.race(), sound_offer.clone()) }
             <div class="play">
-                { signal(words, snapshot, must_wait) }
+                { signal(words, snapshot, penalty) }
                 { canvas::seesaw(words, Drawable::Seesaw) }
             </div>
             if is_start {
@@ -97,7 +102,7 @@ pub(super) fn round_on_tv(words: &Words, snapshot: &Snapshot, race: Race) -> Htm
     html! {
         <>
             <div class="board">
-                { signal(words, snapshot, false) }
+                { signal(words, snapshot, Penalty::default()) }
                 { title(words, snapshot, None) }
                 if !is_start {
                     <Clock {time} />
@@ -105,7 +110,7 @@ pub(super) fn round_on_tv(words: &Words, snapshot: &Snapshot, race: Race) -> Htm
                 { stake(words, snapshot) }
             </div>
             { canvas::sand() }
-            { racetrack(words, snapshot, race) }
+            { racetrack(words, snapshot, race, None) }
             if is_start {
                 <div class="start">
                     <h2>{ words.get_ready() }</h2>

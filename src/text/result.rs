@@ -30,14 +30,14 @@ pub(crate) fn pot_from_sums(words: &Words, snapshot: &Snapshot) -> Option<String
         return None;
     }
     let [left, right] = view_model::sums(snapshot);
-    let weight = snapshot.round_kind().weight();
-    let unweighted_pot = snapshot.pot / weight;
-    let template = match weight {
-        1 => words.sums_make_pot(),
-        _ if unweighted_pot > left.min(right) => words.final_doubles_earlier_pot(),
-        _ => words.final_doubles_sum(),
+    let is_final = snapshot.round_kind().weight() > 1;
+    let Some(earlier) = snapshot.earlier_pot() else {
+        let template = if is_final { words.final_doubles_sum() } else { words.sums_make_pot() };
+        return Some(fill_in(template, &[], &[left, right, snapshot.pot]));
     };
-    Some(fill_in(template, &[], &[left, right, snapshot.pot, unweighted_pot]))
+    let template =
+        if is_final { words.final_doubles_earlier_pot() } else { words.twist_takes_earlier_pot() };
+    Some(fill_in(template, &[], &[left, right, snapshot.pot, earlier.id.round_no.into()]))
 }
 
 /// The line about the pot that a group can read during a pause. How a final's pot comes about is left to the details.
@@ -46,7 +46,7 @@ pub(crate) fn pot_in_short(words: &Words, snapshot: &Snapshot) -> Option<String>
     if snapshot.teams.is_none() && snapshot.round_kind().weight() > 1 {
         return Some(fill_in(words.double_pot(), &[], &[snapshot.pot]));
     }
-    pot_from_sums(words, snapshot)
+    super::show::earlier_pot(words, snapshot).or_else(|| pot_from_sums(words, snapshot))
 }
 
 /// A sentence for each player whose presses are excluded. `None` if there is none, as nearly always.
@@ -347,17 +347,24 @@ mod tests {
     }
 
     #[test]
-    fn the_line_about_the_pot_adds_up_in_a_final_too() {
+    fn the_line_about_the_pot_adds_up_with_a_twist_and_in_a_final() {
         let mut snapshot = snapshot(&[("Ana", 2), ("Ben", 4)]);
         snapshot.players[0].negative = 4;
         snapshot.players[1].positive = 5;
         snapshot.round = snapshot.settings.rounds();
-        for (is_party, pot, rule) in [
-            (false, 7, "The smaller sum is the pot: 7."),
-            (true, 14, "The final doubles the smaller sum: 14."),
-            (true, 60, "The final doubles an earlier, larger pot of 30 to 60."),
+        let classic = snapshot.settings;
+        let beat = classic.with_twist(Some(game::settings::Twist::Beat));
+        let first_round = game::stage::RoundId { round_no: 1, ..snapshot.round_id() };
+        let tallies = [(snapshot.me, game::rules::Tally { positive: 30, negative: 30 })];
+        let rounds = [(first_round, tallies.into_iter().collect())];
+        snapshot.result = game::result::MatchResult::new(classic, &[], rounds);
+        for (settings, pot, rule) in [
+            (classic, 7, "The smaller sum is the pot: 7."),
+            (beat, 30, "With a twist, the larger pot of round 1 counts: 30."),
+            (classic.with_party(true), 14, "The final doubles the smaller sum: 14."),
+            (classic.with_party(true), 60, "The final doubles the larger pot of round 1 to 60."),
         ] {
-            snapshot.settings = snapshot.settings.with_party(is_party);
+            snapshot.settings = settings;
             snapshot.pot = pot;
             let line = pot_from_sums(&Words::english(), &snapshot).unwrap();
             assert_eq!(line, format!("Together ←\u{202f}8 and →\u{202f}7. {rule}"));

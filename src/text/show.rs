@@ -9,7 +9,7 @@ use game::{Phase, Snapshot};
 use super::attendance::who_waits;
 use super::number::seconds;
 use super::{Words, arrow, decimal, fill, fill_in, listing, name, round_of};
-use crate::view_model::{self, Feat};
+use crate::view_model::{self, Feat, Penalty};
 
 /// The name and the rule of what makes the present round special, if anything does.
 #[must_use]
@@ -28,11 +28,29 @@ pub(crate) fn special(words: &Words, snapshot: &Snapshot) -> Option<(&'static st
     settings.teams().then(|| (words.two_teams(), words.team_rule()))
 }
 
-/// What the present round is played for, if it is a final.
+/// What the present round is played for, if it is a final or takes the pot of an earlier round.
 #[must_use]
-pub(crate) fn final_stakes(words: &Words, snapshot: &Snapshot) -> Option<String> {
-    let is_final = snapshot.round_kind() == RoundKind::Final;
-    is_final.then(|| format!("{}. {}", words.final_round(), final_rule(words, snapshot)))
+pub(crate) fn stakes(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    if snapshot.round_kind() == RoundKind::Final {
+        return Some(format!("{}. {}", words.final_round(), final_rule(words, snapshot)));
+    }
+    earlier_pot(words, snapshot)
+}
+
+/// The sentence that names the earlier round whose pot a twisted round is played for, if there is one.
+pub(super) fn earlier_pot(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    let round = snapshot.earlier_pot()?;
+    Some(fill_in(words.for_earlier_pot(), &[], &[round.id.round_no.into(), round.outcome.pot]))
+}
+
+/// How this player's last press has met the beat; `None` before the first press.
+#[must_use]
+pub(crate) fn timing(words: &Words, snapshot: &Snapshot, penalty: Penalty) -> Option<&'static str> {
+    if let Some(foul) = penalty.last_foul {
+        return Some(words.foul(foul));
+    }
+    let me = snapshot.player(snapshot.me)?;
+    (me.positive + me.negative > 0).then(|| words.on_the_beat())
 }
 
 /// The rule of a final. Teams play for no pot, so their scores count double instead.
@@ -155,7 +173,7 @@ mod tests {
             (Twist::Blind, "In the last five seconds"),
             (Twist::Light, "Press on green"),
             (Twist::Arrow, "Press fast where"),
-            (Twist::Beat, "One press per beat"),
+            (Twist::Beat, "Press each time the ball lands"),
         ] {
             snapshot.settings = snapshot.settings.with_twist(Some(twist));
             let (_, rule) = special(&Words::english(), &snapshot).unwrap();
@@ -200,6 +218,6 @@ mod tests {
     fn the_final_of_teams_promises_no_pot() {
         let mut snapshot = Snapshot { round: 3, ..snapshot(&[("Ana", 0)]) };
         snapshot.settings = snapshot.settings.with_party(true).with_teams(true);
-        assert_eq!(final_stakes(&Words::english(), &snapshot).unwrap(), "Final. It counts double.");
+        assert_eq!(stakes(&Words::english(), &snapshot).unwrap(), "Final. It counts double.");
     }
 }

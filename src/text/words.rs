@@ -395,12 +395,17 @@ catalogue_with_groups! {
         sums_make_pot: "Together ←\u{202f}{0} and →\u{202f}{1}. The smaller sum is the pot: {2}.",
         /// The pot of a final, in short.
         double_pot: "Double pot: {0}",
-        /// As `sums_make_pot`, in a final; 3 is the pot of an earlier round.
+        /// As `sums_make_pot`, in a final; 3 is the number of an earlier round.
         sums_make_final_pot {
             final_doubles_sum: "Together ←\u{202f}{0} and →\u{202f}{1}. The final doubles the smaller sum: {2}.",
             final_doubles_earlier_pot:
-                "Together ←\u{202f}{0} and →\u{202f}{1}. The final doubles an earlier, larger pot of {3} to {2}.",
+                "Together ←\u{202f}{0} and →\u{202f}{1}. The final doubles the larger pot of round {3} to {2}.",
         },
+        /// The same in a twisted round.
+        twist_takes_earlier_pot:
+            "Together ←\u{202f}{0} and →\u{202f}{1}. With a twist, the larger pot of round {3} counts: {2}.",
+        /// The same in short; 0 is the number of the earlier round, 1 its pot.
+        for_earlier_pot: "For the pot of round {0}: {1}",
         /// Why a player won; 0 is the balanced count, 1 the count of ←, 2 of →, 3 the pot.
         one_takes_pot: "A score of {0} (←\u{202f}{1},\u{a0}→\u{202f}{2}) takes the pot of {3} as points.",
         /// Why several players won; 0 is the balanced count, 1 the pot.
@@ -764,13 +769,16 @@ catalogue_with_groups! {
             blind_rule: "In the last five seconds nobody sees the scores.",
             light_rule: "Press on green. Stop on red!",
             arrow_rule: "Press fast where the arrow points.",
-            beat_rule: "One press per beat. Alternate sides.",
+            beat_rule: "Press each time the ball lands. Alternate sides.",
             mix_rule: "Twists take turns: light, arrow, beat.",
         },
         /// Stands before the rule of the next round; 0 is the name of its twist.
         next_twist: "Next: {0}",
         /// Said by a screen reader after the rule.
         arrow_by_ear: "A low sound means left, a high sound right.",
+        beat_by_ear: "With sounds on, each landing is a tick.",
+        /// Stands above the paddles in a round with a beat.
+        when_ball_lands: "Press when the ball lands",
         /// What the last press was, in a twisted round.
         verdicts {
             wrong_side: "Wrong side: wait!",
@@ -801,8 +809,9 @@ catalogue_with_groups! {
         one_more_player: "1 more",
         /// The name of the other rules.
         party: "Party",
-        party_in_short: "Every place scores",
-        party_rule: "Every place earns a share of the pot, the leader starts late, and the final counts double.",
+        party_in_short: "Twists, and every place scores",
+        party_of_teams: "With twists",
+        party_rule: "Rounds have twists, every place earns a share of the pot, the leader starts late, and the final counts double.",
         /// Offered after a one-sided match.
         try_party: "Make it closer: play Party",
         outdated: "Somebody has another version of the game. Everybody must reload.",

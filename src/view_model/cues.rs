@@ -1,9 +1,14 @@
 //! What a player hears and feels of each new snapshot.
 
+use std::rc::Rc;
+
+use game::Snapshot;
+
 use super::effect::GameMode;
 use super::game_view::GameView;
 use super::lobby::doorbell::Doorbell;
-use super::round::news::news_of_view;
+use super::round::news::{News, news_of_view};
+use super::round::numbers::has_beat;
 use super::round::rhythm::{Feedback, Rhythm};
 use super::round::sounds::{DOORBELL, Note, abrupt_end, beat, notes};
 use super::shared::player::is_draw;
@@ -42,6 +47,11 @@ impl Cues {
         }
     }
 
+    /// Whether the last view had this very snapshot.
+    pub(crate) fn has_seen(&self, snapshot: &Rc<Snapshot>) -> bool {
+        self.last.as_ref().is_some_and(|last| Rc::ptr_eq(&last.snapshot, snapshot))
+    }
+
     /// Takes the next view, and returns its cues. Neither an undecided result nor a lone player's draw is cheered.
     pub(crate) fn follow(&mut self, view: &GameView) -> Vec<Cue> {
         let new = &view.snapshot;
@@ -50,6 +60,8 @@ impl Cues {
         self.rhythm = self.rhythm.after(old, new);
         let is_solo_draw = self.mode == GameMode::Practice && is_draw(new);
         let news = if is_solo_draw { None } else { news_of_view(last.as_ref(), view) };
+        // The metronome counts a round with a beat in, and a tick from a frame would stumble after it.
+        let news = news.filter(|news| !(matches!(news, News::Count(_)) && has_beat(new)));
         let tunes = [abrupt_end(old, new), news.map(notes), beat(old, new)];
         let mut cues: Vec<_> =
             tunes.into_iter().flatten().filter(|it| !it.is_empty()).map(Cue::Play).collect();
@@ -70,12 +82,12 @@ impl Cues {
 mod tests {
     use core::time::Duration;
 
+    use game::Phase;
     use game::settings::Twist;
-    use game::{Phase, Snapshot};
 
     use super::*;
+    use crate::view_model::Penalty;
     use crate::view_model::round::rhythm::tests::playing;
-    use crate::view_model::{News, Penalty};
 
     fn first_cues(phase: Phase, is_undecided: bool) -> Vec<Cue> {
         let snapshot = Snapshot { phase, ..playing(0, 1, 0) };

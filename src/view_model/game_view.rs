@@ -10,6 +10,7 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::name::Name;
 use seesaw_room::Connection;
 
+use super::round::numbers::can_defer_render;
 use super::shared::page::Page;
 use super::shared::player::is_alone;
 
@@ -73,6 +74,19 @@ impl From<Snapshot> for GameView {
 impl GameView {
     /// Whether the two views differ in their snapshots at most.
     pub(crate) fn eq_ignoring_snapshot(&self, other: &Self) -> bool {
+        self.penalty == other.penalty && self.eq_ignoring_presses(other)
+    }
+
+    /// Whether the document may show the `new` view a little later than the canvas does. A press that is refused can wait
+    /// like one that counts, unless it begins a wait.
+    pub(crate) fn can_defer(&self, new: &Self) -> bool {
+        self.eq_ignoring_presses(new)
+            && self.penalty.is_held == new.penalty.is_held
+            && can_defer_render(&self.snapshot, &new.snapshot)
+    }
+
+    /// Whether the two views differ in their snapshots and their penalties at most.
+    fn eq_ignoring_presses(&self, other: &Self) -> bool {
         let Self {
             snapshot: _,
             obstacle,
@@ -81,10 +95,10 @@ impl GameView {
             missing,
             corrected,
             has_display,
-            penalty,
+            penalty: _,
         } = other;
         (self.obstacle, self.is_undecided) == (*obstacle, *is_undecided)
-            && (self.has_display, self.penalty) == (*has_display, *penalty)
+            && self.has_display == *has_display
             && (&self.missing, &self.corrected) == (missing, corrected)
             && self.is_out_of_touch == *is_out_of_touch
     }
@@ -112,8 +126,27 @@ pub(crate) fn is_cut_off(snapshot: &Snapshot) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use game::settings::Twist;
+
     use super::*;
+    use crate::view_model::round::rhythm::tests::playing;
     use crate::view_model::tests::snapshot;
+
+    #[test]
+    fn neither_a_refused_press_nor_a_beat_renders_the_round_but_a_wait_does() {
+        let view = |left_ms, penalty| {
+            let mut snapshot = Snapshot { round: 1, ..playing(left_ms, 3, 0) };
+            snapshot.settings = snapshot.settings.with_twist(Some(Twist::Beat));
+            GameView { penalty, ..snapshot.into() }
+        };
+        let refused =
+            Penalty { fouls: 1, refused: 1, last_foul: Some(Foul::TooLate), is_held: false };
+        let before = view(2_990, Penalty::default());
+
+        assert!(before.can_defer(&view(2_990, refused)));
+        assert!(before.can_defer(&view(2_010, Penalty::default())));
+        assert!(!before.can_defer(&view(2_990, Penalty { is_held: true, ..refused })));
+    }
 
     #[test]
     fn a_page_is_cut_off_in_a_match_without_the_server_and_without_anybody() {

@@ -66,7 +66,7 @@ pub(crate) fn party_card(
 ) -> Html {
     let onclick = on_change.reform(move |_| settings.with_party_switched(!settings.party()));
     // Between teams, places earn nothing.
-    let summary = (!settings.teams()).then(|| words.party_in_short());
+    let summary = if settings.teams() { words.party_of_teams() } else { words.party_in_short() };
     html! {
         <button class="switch card" aria-pressed={settings.party().to_string()}
             title={words.party_rule()} {onclick}>

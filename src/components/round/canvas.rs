@@ -7,7 +7,7 @@ use yew::prelude::*;
 pub(crate) use crate::browser::canvas::Canvas;
 use crate::text::{self, Words};
 use crate::view_model::canvas::Drawable;
-use crate::view_model::{self, Balance};
+use crate::view_model::{self, Balance, Penalty};
 
 /// Returns the `canvas` element. It must be the first child of the element that contains all slots.
 #[hook]
@@ -23,8 +23,21 @@ pub(crate) fn use_canvas(canvas: &Canvas) -> Html {
     html! { <canvas ref={node} aria-hidden="true" /> }
 }
 
-fn caption(part: Drawable, snapshot: &Snapshot) -> Option<String> {
-    text::caption(text::current_language().words(), part, snapshot)
+fn caption(part: Drawable, snapshot: &Snapshot, penalty: Penalty) -> Option<String> {
+    let words = text::current_language().words();
+    match part {
+        Drawable::Metronome => text::timing(words, snapshot, penalty).map(String::from),
+        _ => text::caption(words, part, snapshot),
+    }
+}
+
+/// The place of the metronome.
+pub(crate) fn metronome(words: &Words, snapshot: &Snapshot, penalty: Penalty) -> Html {
+    html! {
+        <div class="signal metronome" data-draws={Drawable::Metronome.to_string()}>
+            <span class="said">{ text::timing(words, snapshot, penalty) }</span>
+        </div>
+    }
 }
 
 /// The place of a part that is a text; `None` if it has nothing to say.

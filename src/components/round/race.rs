@@ -19,9 +19,16 @@ pub(crate) fn is_announcing(words: &Words, snapshot: &Snapshot) -> bool {
     matches!(snapshot.phase, Phase::Countdown { .. }) && text::special(words, snapshot).is_some()
 }
 
-/// The lanes, or the curtain of a blind finish. In the countdown, the rule of a special round lies over them.
-pub(crate) fn racetrack(words: &Words, snapshot: &Snapshot, race: Race) -> Html {
+/// The lanes, or the curtain of a blind finish. In the countdown, the rule of a special round lies over them, and
+/// the rule of the beat has the `sound_offer`.
+pub(crate) fn racetrack(
+    words: &Words,
+    snapshot: &Snapshot,
+    race: Race,
+    sound_offer: Option<Html>,
+) -> Html {
     let announces = is_announcing(words, snapshot);
+    let has_beat = view_model::has_beat(snapshot);
     html! {
         <div class="racetrack" data-announces={announces.then_some("")}>
             if view_model::is_blind(snapshot) {
@@ -32,9 +39,14 @@ pub(crate) fn racetrack(words: &Words, snapshot: &Snapshot, race: Race) -> Html 
             if announces && let Some((name, rule)) = text::special(words, snapshot) {
                 <div class="announcement" data-twisted={snapshot.rule().map(|_| "")}>
                     <h2 id="heading-note">{ name }</h2>
-                    { snapshot.rule().map(picture) }
-                    <p>{ rule }</p>
-                    if let Some(stakes) = text::final_stakes(words, snapshot) {
+                    // The metronome counts in beside the card, so the beat needs no picture.
+                    if has_beat {
+                        { sound_offer }
+                    } else {
+                        { snapshot.rule().map(picture) }
+                    }
+                    <p class="rule">{ rule }</p>
+                    if let Some(stakes) = text::stakes(words, snapshot) {
                         <p class="late">{ stakes }</p>
                     }
                     <p class="late">{ text::late_start(words, snapshot) }</p>

@@ -4,15 +4,18 @@ use game::twist::{Light, Rule, Signal};
 use game::{Direction, Snapshot};
 use yew::prelude::*;
 
+use super::canvas;
 use crate::components::shared::icon::{LEFT, RIGHT, icon};
 use crate::text::{self, Words};
+use crate::view_model::{self, Penalty};
 
-/// The strokes of a musical note.
-const NOTE: &str = "M12 17V4l6 3M9.5 14.5a2.5 2.5 0 1 0 .01 0";
-
-/// The signal of a twisted round while it is played. `must_wait` says that this player's presses do not count yet. The
-/// live region announces the signal's changes.
-pub(crate) fn signal(words: &Words, snapshot: &Snapshot, must_wait: bool) -> Html {
+/// The signal of a twisted round while it is played, and the metronome from the countdown on. The live region announces
+/// the signal's changes.
+pub(crate) fn signal(words: &Words, snapshot: &Snapshot, penalty: Penalty) -> Html {
+    if view_model::has_beat(snapshot) {
+        return canvas::metronome(words, snapshot, penalty);
+    }
+    let must_wait = snapshot.starts_late || penalty.is_held;
     match snapshot.signal() {
         Some(Signal::Light(light)) => traffic_light(words, light, must_wait),
         Some(Signal::Arrow(side)) => html! {
@@ -20,8 +23,7 @@ pub(crate) fn signal(words: &Words, snapshot: &Snapshot, must_wait: bool) -> Htm
                 { arrow(side) }
             </div>
         },
-        Some(Signal::Beat(number)) => html! { <div class="signal">{ drums(number) }</div> },
-        None => Html::default(),
+        Some(Signal::Beat(_)) | None => Html::default(),
     }
 }
 
@@ -45,7 +47,7 @@ pub(crate) fn picture(rule: Rule) -> Html {
     let content = match rule {
         Rule::Light(_) => html! { <span class="lamps"><i /><i /><i /></span> },
         Rule::Arrow(_) => html! { <>{ arrow(Direction::Left) }{ arrow(Direction::Right) }</> },
-        Rule::Beat(_) => drums(0),
+        Rule::Beat(_) => html! { <span class="drums"><i /><i /><b /></span> },
     };
     html! { <span class="picture" aria-hidden="true">{ content }</span> }
 }
@@ -67,12 +69,4 @@ fn arrow(side: Direction) -> Html {
         Direction::Right => ("right", RIGHT),
     };
     html! { <span class="pointer" data-side={name}>{ icon(strokes) }</span> }
-}
-
-/// Two drums that are struck in turn.
-fn drums(beat: u32) -> Html {
-    let drum = |name, parity| {
-        html! { <span class="drum" data-side={name} data-struck={(beat % 2 == parity).then_some("")}>{ icon(NOTE) }</span> }
-    };
-    html! { <>{ drum("left", 0) }{ drum("right", 1) }</> }
 }

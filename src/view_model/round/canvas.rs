@@ -5,6 +5,7 @@
 
 mod colour;
 mod composition;
+mod drums;
 mod movement;
 mod scene;
 mod shape;
@@ -17,6 +18,8 @@ use game::Snapshot;
 use self::composition::Composition;
 use self::movement::Movements;
 use super::highlights::Highlights;
+use super::metronome::Swing;
+use crate::view_model::Penalty;
 
 pub(crate) use colour::{Rgb, invisible};
 pub(crate) use scene::Scene;
@@ -24,12 +27,15 @@ pub(crate) use shape::{Figure, Paint, Shape, Transform};
 pub(crate) use slot::{Area, Drawable, Manner, Slot};
 
 /// Writes the text of a part in the reader's language. Returns `None` if there is nothing to say.
-pub(crate) type Caption = fn(Drawable, &Snapshot) -> Option<String>;
+pub(crate) type Caption = fn(Drawable, &Snapshot, Penalty) -> Option<String>;
 
 /// What is on the canvas, and how it moves.
 #[derive(Debug, Default)]
 pub(crate) struct Show {
     snapshot: Option<Rc<Snapshot>>,
+    penalty: Penalty,
+    /// `None` unless a round with a beat runs.
+    swing: Option<Swing>,
     highlights: Highlights,
     movements: Movements,
 }
@@ -53,6 +59,12 @@ impl Show {
         self.snapshot = Some(new);
     }
 
+    /// Shows this state of the twist from now on. Both parts change without a new snapshot.
+    pub(crate) const fn set_twist(&mut self, swing: Option<Swing>, penalty: Penalty) {
+        self.swing = swing;
+        self.penalty = penalty;
+    }
+
     /// The picture at this time. If the show `is_calm`, everything is at its target at once.
     pub(crate) fn scene(
         &mut self,
@@ -61,7 +73,7 @@ impl Show {
         now_ms: f64,
         is_calm: bool,
     ) -> Scene {
-        let Self { snapshot: Some(snapshot), highlights, movements } = self else {
+        let Self { snapshot: Some(snapshot), penalty, swing, highlights, movements } = self else {
             return Scene::default();
         };
         if is_calm {
@@ -69,8 +81,16 @@ impl Show {
         }
         movements.begin_frame(now_ms);
         let scene = Scene::default();
-        let mut composition =
-            Composition { snapshot, highlights, movements, caption, is_calm, scene };
+        let mut composition = Composition {
+            snapshot,
+            penalty: *penalty,
+            swing: *swing,
+            highlights,
+            movements,
+            caption,
+            is_calm,
+            scene,
+        };
         for slot in slots {
             composition.fill(slot);
         }
@@ -79,7 +99,7 @@ impl Show {
 
     /// Whether something in the last scene had not come to rest.
     pub(crate) fn is_moving(&self) -> bool {
-        self.movements.go_on()
+        self.swing.is_some() || self.movements.go_on()
     }
 }
 

@@ -4,7 +4,7 @@ use core::time::Duration;
 
 use game::limits::COUNTDOWN;
 use game::settings::Twist;
-use game::twist::{self, Signal};
+use game::twist::{self, Rule, Signal};
 use game::{Direction, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 
 use crate::view_model::{ConnectionQuality, Page};
@@ -109,7 +109,7 @@ pub(crate) fn look_alike(old: &Snapshot, new: &mut Snapshot) -> bool {
 /// Whether the document may show a new snapshot a little later than the canvas does. In a running round it may, unless
 /// there is something that a player must act on, or a hint about a score of 0 has become wrong.
 #[must_use]
-pub(crate) fn can_defer_render(old: &Snapshot, new: &Snapshot) -> bool {
+pub(in crate::view_model) fn can_defer_render(old: &Snapshot, new: &Snapshot) -> bool {
     let is_playing = |it| Page::of(it) == Page::Playing;
     let has_score = |it: &Snapshot| it.player(it.me).is_some_and(|me| me.balanced > 0);
     is_playing(old)
@@ -120,8 +120,11 @@ pub(crate) fn can_defer_render(old: &Snapshot, new: &Snapshot) -> bool {
 
 /// Whether the clock, and all that follows the clock, is the same in both snapshots.
 fn show_the_same_time(old: &Snapshot, new: &Snapshot) -> bool {
-    let timed =
-        |it: &Snapshot| (time_left(it).map(seconds), it.signal(), it.late_start().is_some());
+    let timed = |it: &Snapshot| {
+        // The canvas shows the beat by the clock, without a new snapshot.
+        let signal = it.signal().filter(|_| !has_beat(it));
+        (time_left(it).map(seconds), signal, it.late_start().is_some())
+    };
     timed(old) == timed(new)
 }
 
@@ -147,6 +150,12 @@ pub(crate) fn is_blind(snapshot: &Snapshot) -> bool {
         _ => false,
     };
     is_late && snapshot.settings.twist() == Some(Twist::Blind)
+}
+
+/// Whether the round that is played or shown has a beat.
+#[must_use]
+pub(crate) fn has_beat(snapshot: &Snapshot) -> bool {
+    matches!(snapshot.rule(), Some(Rule::Beat(_)))
 }
 
 /// The side that the arrow shows, while a round with an arrow is played.

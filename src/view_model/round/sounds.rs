@@ -1,10 +1,10 @@
 //! The sounds of the game: a few notes for each notable moment.
 
-use game::twist::{Foul, Light, Signal};
+use game::twist::{Foul, Light};
 use game::{Direction, Phase, Snapshot};
 
 use super::news::News;
-use super::numbers::seconds;
+use super::numbers::{has_beat, seconds};
 
 /// A tone.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -64,7 +64,7 @@ const LEFT: &[Note] = &[note(392.0, 0.0, 0.12), note(261.6, 0.08, 0.35)];
 const RIGHT: &[Note] = &[note(1174.7, 0.0, 0.12), note(1568.0, 0.08, 0.35)];
 
 /// The beat that players must keep: tick and tock.
-const METRONOME: [&[Note]; 2] = [
+pub(super) const METRONOME: [&[Note]; 2] = [
     &[note(440.0, 0.0, 0.15), note(220.0, 0.0, 0.15)],
     &[note(329.6, 0.0, 0.15), note(164.8, 0.0, 0.15)],
 ];
@@ -146,16 +146,15 @@ pub(crate) fn abrupt_end(before: Option<&Snapshot>, after: &Snapshot) -> Option<
 }
 
 /// The beats of the second that has begun between two snapshots of a round, if one has. Their pace rises. A round
-/// whose players must keep a beat has only that beat.
+/// whose players must keep a beat has only its [metronome](super::metronome).
 #[must_use]
 pub(crate) fn beat(before: Option<&Snapshot>, after: &Snapshot) -> Option<&'static [Note]> {
     let (Phase::Playing { left: was }, Phase::Playing { left }) = (&before?.phase, &after.phase)
     else {
         return None;
     };
-    if let Some(signal @ Signal::Beat(number)) = after.signal() {
-        return (before?.signal() != Some(signal))
-            .then_some(METRONOME[usize::from(number % 2 == 1)]);
+    if has_beat(after) {
+        return None;
     }
     let thirds_left = seconds(*left).saturating_sub(1) * 3 / after.round_length().as_secs();
     let beats = BEATS.iter().rev().nth(usize::try_from(thirds_left).ok()?)?;
@@ -199,11 +198,7 @@ mod tests {
             snapshot
         };
 
-        let heard: Vec<_> =
-            (1..1_500).rev().filter_map(|it| beat(Some(&at(it * 10 + 10)), &at(it * 10))).collect();
-
-        assert_eq!(heard.len(), 40, "2.75 a second on average");
-        assert!(heard.iter().all(|notes| METRONOME.contains(notes)));
+        assert_eq!(beat(Some(&at(9_001)), &at(9_000)), None);
     }
 
     #[test]

@@ -4,12 +4,15 @@ use game::team::Team;
 use game::{PlayerSnapshot, Snapshot};
 
 use super::Caption;
+use super::drums::{self, Drums};
 use super::movement::{Motion, Movements};
 use super::scene::{Pose, Scene};
 use super::shape::{Paint, Shape, Transform};
 use super::slot::{Area, Drawable, Manner, Slot};
+use crate::view_model::Penalty;
 use crate::view_model::round::duel::Duellist;
 use crate::view_model::round::highlights::Highlights;
+use crate::view_model::round::metronome::Swing;
 use crate::view_model::round::numbers::{Balance, Time, is_blind, pot_permille, sums};
 use crate::view_model::shared::character::{Character, Mood};
 use crate::view_model::shared::text_width::text_width;
@@ -31,6 +34,8 @@ const NEAR_FINISH: u32 = 600;
 /// A scene in the making.
 pub(super) struct Composition<'a> {
     pub(super) snapshot: &'a Snapshot,
+    pub(super) penalty: Penalty,
+    pub(super) swing: Option<Swing>,
     pub(super) highlights: &'a Highlights,
     pub(super) movements: &'a mut Movements,
     pub(super) caption: Caption,
@@ -47,6 +52,7 @@ impl Composition<'_> {
             Drawable::Sand => self.sand(slot.area),
             Drawable::Seesaw => self.large_seesaw(slot),
             Drawable::Duellist(id) => self.duellist(slot, snapshot.player(id)?),
+            Drawable::Metronome => self.metronome(slot, self.swing?),
             _ if is_blind(snapshot) => return None,
             Drawable::Lane(id) => self.lane(slot, snapshot.player(id)?),
             Drawable::LaneScore(id) => {
@@ -59,7 +65,7 @@ impl Composition<'_> {
             Drawable::TeamScore(team) => self.team_score(slot, team)?,
             Drawable::Place => {
                 let at = middle(slot, SENTENCE_HEIGHT);
-                let text = (self.caption)(slot.part, snapshot)?;
+                let text = (self.caption)(slot.part, snapshot, self.penalty)?;
                 self.scene.sentence(at, width(slot, SENTENCE_HEIGHT), &text);
             }
             Drawable::Sums => {
@@ -92,6 +98,22 @@ impl Composition<'_> {
         let balance = Balance::of(snapshot);
         let pose = self.pose(slot.part, balance, me.map(|me| self.racer(me)));
         self.scene.seesaw(ground(slot), pose, balance);
+    }
+
+    fn metronome(&mut self, slot: &Slot, swing: Swing) {
+        let ground = middle(slot, drums::HEIGHT).moved(0.0, drums::HEIGHT / 2.0);
+        let drums = Drums::new(ground, width(slot, drums::HEIGHT));
+        drums.draw(&mut self.scene, swing, self.is_calm);
+
+        // The words hop with each press, so that the same words twice are seen as two answers.
+        let me = self.snapshot.player(self.snapshot.me);
+        let counted = me.map_or(0, |me| me.positive.saturating_add(me.negative));
+        let presses = counted as f64 + f64::from(self.penalty.refused);
+        let hop = self.movements.follow(slot.part, Motion::Hop, presses);
+        if let Some(words) = (self.caption)(slot.part, self.snapshot, self.penalty) {
+            let paint = if self.penalty.last_foul.is_some() { Paint::ALARM } else { Paint::INK };
+            drums.write(&mut self.scene, paint, words, 1.0 - 0.25 * hop);
+        }
     }
 
     fn duellist(&mut self, slot: &Slot, player: &PlayerSnapshot) {
@@ -165,7 +187,7 @@ impl Composition<'_> {
 
     fn team_score(&mut self, slot: &Slot, team: Team) -> Option<()> {
         let teams = self.snapshot.teams?;
-        let text = (self.caption)(slot.part, self.snapshot)?;
+        let text = (self.caption)(slot.part, self.snapshot, self.penalty)?;
         let leads = teams[team as usize].won && !teams[1 - team as usize].won;
         let at = middle(slot, SCORE_HEIGHT);
         let width = width(slot, SCORE_HEIGHT);

@@ -13,7 +13,7 @@ const JAR: &str = "M-.52-.96H.52A.93 1.24 0 0 1 1.45 .28A1.22 1.02 0 0 1 .23 1.3
     H-.23A1.22 1.02 0 0 1-1.45 .28A.93 1.24 0 0 1-.52-.96z";
 
 /// An arrow to the right. Our typeface has none.
-const ARROW: &str = "M-.38-.09H0V-.32L.4 0L0 .32V.09H-.38z";
+pub(super) const ARROW: &str = "M-.38-.09H0V-.32L.4 0L0 .32V.09H-.38z";
 
 /// The letters in a line of a call-out.
 const CALL_LETTERS: usize = 11;

@@ -50,12 +50,13 @@ impl Paint {
     pub(crate) const PAPER: Self = Self::Token("--paper");
     pub(super) const GOLD: Self = Self::Token("--gold");
     pub(super) const ACCENT: Self = Self::Token("--accent");
+    pub(super) const ALARM: Self = Self::Token("--alarm");
     pub(crate) const FACE: Self = Self::Token("--face");
 
     /// Whether the colour is dark in the light theme and light in the dark theme, so that it is visible only as long as
     /// the page has the theme's background.
     pub(crate) fn needs_paper(self) -> bool {
-        [Self::INK, Self::FAINT, Self::ACCENT].contains(&self)
+        [Self::INK, Self::FAINT, Self::ACCENT, Self::ALARM].contains(&self)
     }
 
     /// The name of the custom property.

@@ -28,6 +28,8 @@ pub(crate) enum Drawable {
     Sums,
     /// The bar of the time that is left.
     Sand,
+    /// The ball and the drums of the beat, and how this player's last press has met it.
+    Metronome,
 }
 
 impl Drawable {
@@ -47,6 +49,7 @@ impl Drawable {
             "pot" => Some(Self::Pot),
             "sums" => Some(Self::Sums),
             "sand" => Some(Self::Sand),
+            "metronome" => Some(Self::Metronome),
             _ => None,
         }
     }
@@ -67,6 +70,7 @@ impl fmt::Display for Drawable {
             Self::Pot => out.write_str("pot"),
             Self::Sums => out.write_str("sums"),
             Self::Sand => out.write_str("sand"),
+            Self::Metronome => out.write_str("metronome"),
         }
     }
 }
@@ -136,9 +140,11 @@ impl Slot {
         let Area { left, top, right, bottom } = self.area;
         let [wider, higher] = match self.part {
             Drawable::Lane(_) | Drawable::Field(_) => [2.4, 0.3],
-            Drawable::Seesaw | Drawable::Duellist(_) | Drawable::Pot | Drawable::LaneScore(_) => {
-                [0.1, 0.1]
-            }
+            Drawable::Seesaw
+            | Drawable::Duellist(_)
+            | Drawable::Pot
+            | Drawable::LaneScore(_)
+            | Drawable::Metronome => [0.1, 0.1],
             Drawable::Score(_) => [0.7, 0.7],
             Drawable::Sand | Drawable::Sums | Drawable::Place | Drawable::TeamScore(_) => {
                 [0.0, 0.0]
@@ -164,8 +170,14 @@ mod tests {
         let of_player = [Drawable::Lane, Drawable::LaneScore, Drawable::Duellist, Drawable::Score]
             .map(|it| it(player));
         let fields = [None, Some(Team::Left), Some(Team::Right)].map(Drawable::Field);
-        let single =
-            [Drawable::Seesaw, Drawable::Place, Drawable::Pot, Drawable::Sums, Drawable::Sand];
+        let single = [
+            Drawable::Seesaw,
+            Drawable::Place,
+            Drawable::Pot,
+            Drawable::Sums,
+            Drawable::Sand,
+            Drawable::Metronome,
+        ];
         for part in [&of_player[..], &fields, &Team::ALL.map(Drawable::TeamScore), &single].concat()
         {
             assert_eq!(Drawable::parse(&part.to_string()), Some(part));

@@ -2,8 +2,8 @@
 
 use core::time::Duration;
 
-use game::Phase;
 use game::settings::Twist;
+use game::{Direction, Phase};
 use seesaw_protocol::id::PlayerId;
 
 use super::*;
@@ -12,7 +12,7 @@ use crate::view_model::tests::snapshot;
 const ANA: PlayerId = PlayerId::from_random(0);
 const AREA: Area = Area { left: 500.0, top: 500.0, right: 600.0, bottom: 561.0 };
 
-const GAP: Caption = |_, round| {
+const GAP: Caption = |_, round, _| {
     Some(format!("2nd of 2 ({} behind Ben)", round.players[1].balanced - round.players[0].balanced))
 };
 
@@ -188,4 +188,24 @@ fn the_style_sheet_has_every_colour_of_a_scene() {
     for paint in paints.chain(colours.flat_map(|it| [Paint::Body(it), Paint::Player(it)])) {
         assert!(theme.contains(&format!("{}: #", paint.token())), "{paint:?}");
     }
+}
+
+#[test]
+fn the_ball_flies_from_drum_to_drum_and_steps_if_motion_is_reduced() {
+    let ball = |from, progress, is_calm| {
+        let mut show = Show::default();
+        show.advance(round(0, 0, None));
+        show.set_twist(Some(Swing { from, progress }), Penalty::default());
+        let scene = show.scene(&[slot(Drawable::Metronome)], GAP, 0.0, is_calm);
+        assert!(show.is_moving(), "the next step needs a frame too");
+        let ball = scene.figures.iter().find(|it| it.shape == Shape::Disc(Paint::GOLD));
+        let [.., x, y] = ball.unwrap().at.0;
+        [x, y]
+    };
+    let [left, top, right] = [0.0, 0.5, 1.0].map(|progress| ball(Direction::Left, progress, false));
+
+    assert!(left[0] < top[0] && top[0] < right[0]);
+    assert!(top[1] < left[1]);
+    assert_eq!(ball(Direction::Left, 0.9, true), left);
+    assert_eq!(ball(Direction::Right, 0.1, true), right);
 }
