@@ -129,7 +129,7 @@ fn a_result_in_format_17_stays_final_and_uncorrected() {
 /// of 30, and Ana the second round. In format 17 that gave her its own pot of 8.
 #[test]
 fn a_twisted_round_has_the_largest_pot_and_stays_final_and_uncorrected() {
-    for game in ["17-mix-second-result"] {
+    for game in ["17-mix-second-result", "18-mix-second-result"] {
         let clients = reopen(game);
 
         for client in [ANA, BEN] {
