@@ -21,6 +21,10 @@ pub(crate) const PREVIEW: &str = "preview.png";
 /// The name of the `meta` element with the address of the signalling server.
 const SIGNALLING: &str = "seesaw-signalling";
 
+/// Tells the page that its site has a server, which the page can't learn from a proxy that has lost its backend. The game
+/// then never offers public servers.
+const SERVED: &str = r#"<meta name="seesaw-served" content="" />"#;
+
 /// Forbids direct paths. `/ice` forbids them too, but a proxy may answer `/ice` itself.
 const RELAY_ONLY: &str = r#"<meta name="seesaw-relay-only" content="" />"#;
 
@@ -91,6 +95,7 @@ impl Page {
             if is_signalling(&tag) {
                 let configured = settings.signalling.as_ref().map(SignallingUrl::as_str);
                 needs.add_signalling(configured.or(tag.attribute("content")).unwrap_or_default());
+                edits.push(Edit::insert(tag.range().start, SERVED));
                 if settings.is_relay_only {
                     edits.push(Edit::insert(tag.range().start, RELAY_ONLY));
                 }
@@ -241,11 +246,17 @@ mod tests {
             .replace(r#"type="text/plain" id="counter""#, r#"type="module" id="counter""#)
             .replace(
                 &format!("{meta}peerjs?key=peerjs"),
-                &format!("{RELAY_ONLY}{meta}wss://peers.example/peerjs?key=x"),
+                &format!("{SERVED}{RELAY_ONLY}{meta}wss://peers.example/peerjs?key=x"),
             );
         assert_eq!(served(GAME, &all_settings(), Role::Home), expected);
         assert!(expected.find("charset") < Some(1_000), "browsers look no further for it");
-        assert_eq!(served(GAME, &Settings::default(), Role::Home), GAME);
+    }
+
+    #[test]
+    fn without_settings_the_game_gets_only_the_servers_mark() {
+        let meta = r#"<meta name="seesaw-signalling""#;
+        let expected = GAME.replace(meta, &format!("{SERVED}{meta}"));
+        assert_eq!(served(GAME, &Settings::default(), Role::Home), expected);
     }
 
     #[test]
