@@ -14,6 +14,7 @@ mod offer;
 mod preconnection;
 mod signal;
 mod socket;
+mod substitutes;
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -22,12 +23,13 @@ use seesaw_protocol::id::Address;
 use seesaw_protocol::peer::Channel;
 use seesaw_room::{Command, Input, LinkId, SocketId};
 
-pub use ice::warm_up;
+pub use ice::{site_has_ice, warm_up};
 use link::{ClosingLink, Connection, Link};
 pub use offer::prepare as prepare_offer;
 pub use socket::Socket;
 #[cfg(feature = "hooks")]
 pub(crate) use socket::server_route;
+pub use substitutes::{Substitutes, set_substitutes, substitutes};
 
 /// The function that takes each [`Input`] of the network, as it happens.
 pub type Sink = Rc<dyn Fn(Input)>;

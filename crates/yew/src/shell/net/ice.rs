@@ -9,7 +9,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{EventTarget, RtcPeerConnection};
 
 use super::call::{call, close, promise};
-use super::ice_log;
+use super::{ice_log, substitutes};
 use crate::shell::web::wants_relay;
 use crate::shell::web::{fetch, has, meta, property, spawn, window};
 
@@ -63,21 +63,19 @@ fn enforce_relay_only(configuration: &JsValue) -> Result<(), JsValue> {
 /// Fetches [`CONFIG_FILE`] and applies it to a connection. The connection must either have no local description yet, or
 /// be about to restart ICE. The request carries the query of the page's URL, and may be served from the HTTP cache.
 ///
-/// A site may have no such file, and a browser may refuse what it says: Firefox before version 119 has no
-/// `setConfiguration`. The connection then has no ICE servers, and still finds a path within one network.
+/// If the site has no such file, the connection gets the STUN server of the [`substitutes()`], if any. A browser may
+/// refuse a configuration: Firefox before version 119 has no `setConfiguration`. A connection without ICE servers still
+/// finds a path within one network.
 ///
 /// # Errors
 ///
 /// The policy is unknown because the server did not answer, or the browser did not accept a policy that forbids
 /// direct paths. The connection must not be used.
 pub(super) async fn configure(connection: &RtcPeerConnection) -> Result<(), JsValue> {
-    let query = window().location().search().unwrap_or_default();
-    let configuration =
-        match fetch(&format!("{CONFIG_FILE}?{}", query.trim_start_matches('?')), "text").await {
-            Ok(text) => parse(text.unchecked_ref()),
-            Err(error) if is_missing(&error) => Object::new().into(),
-            Err(error) => return Err(error),
-        };
+    let configuration = match fetch_file().await? {
+        Some(text) => parse(&text),
+        None => substitute_configuration()?,
+    };
     enforce_relay_only(&configuration)?;
 
     let applied = apply(connection, &configuration)
@@ -94,6 +92,37 @@ pub(super) async fn configure(connection: &RtcPeerConnection) -> Result<(), JsVa
     if forbids_direct_paths { applied } else { Ok(()) }
 }
 
+/// Whether the site is known to have an ICE configuration of its own, which no substitute replaces.
+pub async fn site_has_ice() -> bool {
+    matches!(fetch_file().await, Ok(Some(_)))
+}
+
+/// The text of [`CONFIG_FILE`], or `None` if the site has no such file or the file says nothing.
+async fn fetch_file() -> Result<Option<JsString>, JsValue> {
+    let query = window().location().search().unwrap_or_default();
+    let url = format!("{CONFIG_FILE}?{}", query.trim_start_matches('?'));
+    let text = match fetch(&url, "text").await {
+        Ok(text) => text.unchecked_into::<JsString>().trim(),
+        Err(error) if is_missing(&error) => return Ok(None),
+        Err(error) => return Err(error),
+    };
+    // Some file servers answer with an HTML page in place of a missing file.
+    let content = String::from(&text);
+    let says_nothing = matches!(&*content, "" | "{}") || content.starts_with('<');
+    Ok((!says_nothing).then_some(text))
+}
+
+/// The configuration for a site that has none. It is empty unless the app has chosen a STUN server.
+fn substitute_configuration() -> Result<JsValue, JsValue> {
+    let configuration = Object::new();
+    if let Some(url) = substitutes().and_then(|substitutes| substitutes.stun) {
+        let server = Object::new();
+        Reflect::set(&server, &"urls".into(), &url.into())?;
+        Reflect::set(&configuration, &SERVERS.into(), &Array::of1(&server))?;
+    }
+    Ok(configuration.into())
+}
+
 /// Whether a failed fetch shows that the site has no such file.
 fn is_missing(error: &JsValue) -> bool {
     matches!(property(error, "status").as_f64(), Some(403.0 | 404.0 | 410.0))
@@ -103,11 +132,9 @@ fn is_missing(error: &JsValue) -> bool {
 fn parse(text: &JsString) -> JsValue {
     // Remove trailing commas. The first alternative matches whole strings, so that their contents stay as they are.
     let trailing_commas = RegExp::new(r#"("(?:\\.|[^"\\])*")|,(?=\s*[\]}])"#, "g");
-    let json = String::from(text.trim().replace_by_pattern(&trailing_commas, "$1"));
+    let json = String::from(text.replace_by_pattern(&trailing_commas, "$1"));
     match JSON::parse(&json) {
         Ok(found) if has(&found, SERVERS) || has(&found, POLICY) => return found,
-        // Some file servers answer with an HTML page in place of a missing file.
-        _ if matches!(&*json, "" | "{}") || json.starts_with('<') => {}
         Ok(_) => warn("it lacks", &SERVERS.into()),
         Err(error) => warn("it is not JSON", &error),
     }

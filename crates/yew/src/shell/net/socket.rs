@@ -1,4 +1,4 @@
-//! A WebSocket to the signalling server that the page names.
+//! A WebSocket to the signalling server that the page names, or to its substitute.
 
 use core::cell::{Cell, RefCell};
 use core::fmt;
@@ -16,7 +16,7 @@ use seesaw_room::{Input, SocketId};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{BinaryType, CloseEvent, MessageEvent, Url, WebSocket};
 
-use super::{FrameSink, Sink, preconnection, signal};
+use super::{FrameSink, Sink, preconnection, signal, substitutes};
 use crate::shell::clock;
 use crate::shell::web::{SIGNALLING_META, meta, window};
 
@@ -245,6 +245,9 @@ pub(crate) fn server_route(route: &str) -> Result<String, JsValue> {
 
 /// The absolute URL of the signalling server, with the scheme in which the page names it.
 fn signalling_server() -> Result<String, JsValue> {
+    if let Some(substitutes) = substitutes() {
+        return Ok(substitutes.signalling.into());
+    }
     let server = meta(SIGNALLING_META).unwrap_or_else(|| OWN_SERVER.into());
     Ok(Url::new_with_base(&server, &window().location().href()?)?.href())
 }
