@@ -29,7 +29,8 @@ const ICE: &str = "ice";
 #[derive(Args, Default)]
 pub(crate) struct Options {
     /// The address of a `PeerServer`'s WebSocket with its key, such as
-    /// `wss://peers.example/peerjs?key=peerjs` [default: beside the page]
+    /// `wss://peers.example/peerjs?key=peerjs` [default: beside the page; if the site has no
+    /// server there, the page offers public ones]
     #[arg(long, value_name = "URL", value_parser = parse_signalling)]
     signalling: Option<String>,
 
@@ -114,11 +115,14 @@ fn with_signalling(page: &str, address: &str) -> Result<String> {
     Ok(format!("{before}{SIGNALLING}{address}\"{after}"))
 }
 
-/// The file with the ICE servers, an `RTCConfiguration`.
+/// The file with the ICE servers, an `RTCConfiguration`. Without a server it has no list, because even an empty list
+/// would keep the public STUN server from a player who accepts public servers.
 fn ice(stun: &[String]) -> String {
     let stun: Vec<_> = entries(stun).filter_map(stun_url).collect();
-    let servers = if stun.is_empty() { json!([]) } else { json!([{ "urls": stun }]) };
-    json!({ "iceServers": servers }).to_string()
+    if stun.is_empty() {
+        return json!({}).to_string();
+    }
+    json!({ "iceServers": [{ "urls": stun }] }).to_string()
 }
 
 fn entries(values: &[String]) -> impl Iterator<Item = &str> {
@@ -174,7 +178,7 @@ mod tests {
 
     #[test]
     fn the_ice_servers_are_a_configuration() {
-        assert_eq!(ice(&[]), r#"{"iceServers":[]}"#);
+        assert_eq!(ice(&[]), "{}");
         let stun = ["stun:a.example".to_owned()];
         assert_eq!(ice(&stun), r#"{"iceServers":[{"urls":["stun:a.example"]}]}"#);
     }
