@@ -26,6 +26,7 @@ mod playing;
 mod question;
 mod reception;
 mod records;
+mod server_check;
 mod sharing;
 mod statistics;
 mod ticks;
@@ -61,6 +62,7 @@ use crate::text;
 use crate::view_model::{self, Effect, GameView, News, Page};
 
 pub(crate) use knock::{KnockPage, KnockPageProps, KnockTarget};
+pub(crate) use server_check::{checked_game, checked_knock, checked_way_back};
 pub(crate) use way_back::{WayBack, WayBackProps};
 
 /// How long the DOM may lag behind the counts on the canvas, in milliseconds. Together with the longest throttle delay

@@ -9,6 +9,7 @@ pub(crate) mod last_game;
 pub(crate) mod match_settings;
 pub(crate) mod person;
 pub(crate) mod preferences;
+pub(crate) mod public_servers;
 pub(crate) mod scores;
 pub(crate) mod shared_notes;
 pub(crate) mod solo_result;

@@ -23,6 +23,7 @@ pub(crate) use effect::{Effect, GameMode, Score, Shown};
 pub(crate) use game_view::{GameView, Obstacle, Penalty, is_cut_off};
 pub(crate) use lobby::first_presses::{FirstPresses, Lesson, Press};
 pub(crate) use lobby::pasted::{Pasted, has_relay_parameter};
+pub(crate) use lobby::public_servers::{PublicServers, SERVE_COMMAND, ServerChoice, SiteServer};
 pub(crate) use lobby::reach::Reach;
 pub(crate) use lobby::route::{
     DUEL_LINK, LAB_LINK, PRACTICE_LINK, Route, bots, challenge_fragment, display_link,

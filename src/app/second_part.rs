@@ -16,7 +16,9 @@ use yew::virtual_dom::Key;
 use super::update_notice::{UpdateNotice, UpdateNoticeProps};
 use crate::components::{Preferences, PreferencesProps, TvChoice, TvChoiceProps};
 use crate::driver::prepare;
-use crate::game_page::{GamePage, GamePageProps, KnockPage, KnockPageProps, WayBack, WayBackProps};
+use crate::game_page::{
+    GamePageProps, KnockPageProps, WayBackProps, checked_game, checked_knock, checked_way_back,
+};
 use crate::report;
 use crate::text::Words;
 
@@ -68,9 +70,9 @@ fn game_page() -> Result<GameCode, LoadError> {
     // This is the first code of the second part to run.
     report::start_recording();
     Ok(GameCode {
-        draw: |key, props| html! { <GamePage {key} ..props /> },
-        knock: |key, props| html! { <KnockPage {key} ..props /> },
-        way_back: |props| html! { <WayBack ..props /> },
+        draw: checked_game,
+        knock: checked_knock,
+        way_back: checked_way_back,
         preferences: |props| html! { <Preferences ..props /> },
         tv_choice: |props| html! { <TvChoice ..props /> },
         update_notice: |props| html! { <UpdateNotice ..props /> },

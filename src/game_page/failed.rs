@@ -1,13 +1,15 @@
-//! The page of a game that has failed. If the server can't be reached, it asks whether the site has a server at all.
+//! The page of a game that has failed. If a public server can't be reached, the page says whose server that is.
 
 use seesaw_protocol::join_code::JoinCode;
+use seesaw_yew::shell::net;
 use yew::prelude::*;
 
 use super::copy_details::{CopyDetails, page_says};
+use super::server_check::is_local_site;
 use crate::browser::{self, game_server};
 use crate::components::{use_wake_lock, use_words};
-use crate::pages::FailurePage;
-use crate::text::{self, Failure, Remedy};
+use crate::pages::{FailurePage, ServeCommand};
+use crate::text::{Failure, Remedy};
 
 #[derive(PartialEq, Properties)]
 pub(super) struct FailedProps {
@@ -30,16 +32,17 @@ pub(super) fn Failed(
     let words = use_words();
     use_wake_lock(*is_retrying);
     let is_unreachable = failure.is_server_unreachable;
-    let site_has_no_server = use_state_eq(|| false);
-    let setter = site_has_no_server.setter();
     use_effect_with(is_unreachable, move |_| {
         if is_unreachable {
-            browser::spawn(async move { setter.set(game_server::is_missing().await) });
+            browser::spawn(game_server::log_reachability());
         }
     });
 
-    let mut failure =
-        if is_unreachable && *site_has_no_server { text::no_server(words) } else { *failure };
+    let mut failure = *failure;
+    let has_public_server_failed = is_unreachable && net::substitutes().is_some();
+    if has_public_server_failed {
+        failure.problem = words.public_server_unreachable();
+    }
     if *is_display {
         // Nobody plays at a display, so it offers only a retry.
         failure.remedies = &[Remedy::TryAgain];
@@ -52,6 +55,9 @@ pub(super) fn Failed(
     };
     html! {
         <FailurePage {failure} {subject} {on_remedy}>
+            if has_public_server_failed && is_local_site() {
+                <ServeCommand />
+            }
             <CopyDetails summary={page_says(failure.problem.heading)} />
         </FailurePage>
     }

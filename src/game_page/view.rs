@@ -255,10 +255,12 @@ impl GamePage {
             State::Finished(round) => {
                 return match_pages::solo_result(self, ctx, round, Recording::default());
             }
-            // The key script comes from the server, so a failure to load it is reported as an unreachable server.
-            State::KeyScriptFailed => {
-                text::failure(words, Ending::ServerUnreachable, self.window_state.is_online)
-            }
+            // The key script comes from the site's server, so a failure to load it is reported as an unreachable server.
+            // It says nothing about the signalling server, which may be another one.
+            State::KeyScriptFailed => Failure {
+                is_server_unreachable: false,
+                ..text::failure(words, Ending::ServerUnreachable, self.window_state.is_online)
+            },
             State::MovedToOtherTab => {
                 text::failure(words, Ending::Replaced, self.window_state.is_online)
             }

@@ -49,7 +49,7 @@ impl Remedy {
 pub(crate) struct Failure {
     pub(crate) problem: seesaw_catalogue::Passage,
     pub(crate) remedies: &'static [Remedy],
-    /// Whether the device is online but can't reach the server. The site may then have no server at all.
+    /// Whether the device is online but can't reach the signalling server.
     pub(crate) is_server_unreachable: bool,
 }
 

@@ -601,6 +601,23 @@ catalogue_with_groups! {
             "Players find each other through a server. It may have been stopped, or your network may be \
              down or block WebSockets."
         },
+        /// The same for the public server that the player has accepted.
+        public_server_unreachable: {
+            "The public server can’t be reached",
+            "The server of PeerJS (0.peerjs.com) may be down, or your network may block it. Try again later, or in \
+             another network."
+        },
+        /// Below the heading of `no_server`, on a site that has only the game’s files.
+        public_servers {
+            public_servers_can_help: "This site has none, but you can meet through public servers that others run.",
+            peerjs_sees:
+                "The server of PeerJS sees your IP address, the game’s code, and the names of those who type the code.",
+            cloudflare_sees: "A server of Cloudflare sees your IP address.",
+            public_lacks_relay: "There is no relay, so friends in some mobile and office networks can’t join.",
+            relay_is_up_to_site: "Unless this site has a relay, friends in some mobile and office networks can’t join.",
+            use_public_servers: "Play through public servers",
+            serve_it_yourself: "If you built the game, this command serves it with its own server:",
+        },
         offline: {
             "You are offline",
             "Your own network is gone. Connect this device, and try again."

@@ -3,6 +3,7 @@
 pub(super) mod doorbell;
 pub(super) mod first_presses;
 pub(super) mod pasted;
+pub(super) mod public_servers;
 pub(super) mod reach;
 pub(super) mod route;
 pub(super) mod typed_name;

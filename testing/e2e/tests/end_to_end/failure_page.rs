@@ -62,9 +62,9 @@ fn a_plain_file_server_is_not_taken_for_a_stopped_game_server() -> Result<()> {
         let ana = testbed.player("Ana", Device::Desktop).await?;
         ana.browser().ignore_console("404");
         ana.open_landing_page().await?.enter_code("Ana", "R4CH3T").await?;
-        ana.failure().await?.wait_for_text("This site has no game server").await?;
+        ana.failure().await?.wait_for_text("This site has none").await?;
         ana.open_landing_page().await?.start_game("Ana").await?;
-        ana.failure().await?.wait_for_text("This site has no game server").await?;
+        ana.failure().await?.wait_for_text("This site has none").await?;
         ana.browser().click(Role::Link, "Practise").await?;
         ana.round().await.map(drop)
     })
