@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 use ed25519_dalek::{Signer, SigningKey, Verifier};
 use game::message::encode;
 use game::{Control, Direction, Phase};
-use practice::Clients;
-use practice::entries::bytes_without_proofs;
 use seesaw_proof::chain::{Chain, ChainId, Proof};
 use serde_json::{Value, json};
+use sessions::Clients;
+use sessions::entries::bytes_without_proofs;
 
 /// The time between two presses of a player: ten a second.
 const PAUSE: Duration = Duration::from_millis(100);

@@ -94,8 +94,8 @@ impl Hands {
 mod tests {
     use game::settings::Settings;
     use game::{Action, Control, limits};
-    use practice::Clients;
-    use practice::clients::player;
+    use sessions::Clients;
+    use sessions::clients::player;
 
     use super::*;
 

@@ -253,8 +253,8 @@ mod tests {
     use std::collections::BTreeSet;
     use std::time::Duration;
 
-    use practice::Clients;
     use seesaw_protocol::name::Name;
+    use sessions::Clients;
 
     use super::*;
 

@@ -320,8 +320,8 @@ fn cpu_time() -> Option<Duration> {
 #[cfg(test)]
 mod tests {
     use game::{Control, Direction};
-    use practice::Clients;
-    use practice::clients::player;
+    use sessions::Clients;
+    use sessions::clients::player;
 
     use super::*;
 

@@ -1,5 +1,5 @@
 //! Bots to practise against, and an in-memory network that connects them with a player's session. The app uses them to
-//! run a practice game in one tab. The session's tests and the fuzz targets use the same network.
+//! run a practice game in one tab. The tests in `testing/sessions` use the same network.
 //!
 //! The crate is sans-IO, as [`game`] is: time comes in as a value and randomness as a seed. Each bot
 //! is a [`game::Session`] that speaks the real protocol with the player's session. A player and
@@ -71,13 +71,10 @@
 //! [`Practice::adaptive`] makes the bots follow the player's pace, and in a [`Practice::duel`] a second person at
 //! the same device takes their place. A [`Ghost`] is a round that a person has played, which a bot plays again.
 //!
-//! The main types are [`Practice`] (the bots around a session), [`Clients`] (any number of sessions, for tests) and
-//! [`Loopback`] (the network that both use).
+//! The main types are [`Practice`] (the bots around a session) and [`Loopback`] (their network).
 
 mod attention;
 mod bot;
-pub mod clients;
-pub mod entries;
 mod ghost;
 mod loopback;
 mod opponent;
@@ -88,7 +85,6 @@ mod signatures;
 mod user;
 
 pub use attention::Attention;
-pub use clients::Clients;
 pub use ghost::{GHOST_LETTERS, Ghost, GhostError};
 pub use loopback::Loopback;
 pub use opponent::Opponent;

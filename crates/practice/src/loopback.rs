@@ -3,7 +3,7 @@
 //!
 //! A shell hands each [`Command`] of a session to [`Loopback::carry_out`], and feeds the sessions
 //! with what [`Loopback::poll_input`] returns. [`Practice`](crate::Practice) does so for bots in the
-//! app; [`Clients`](crate::Clients) does so for tests, and adds faults.
+//! app; `sessions::Clients` does so for tests, and adds faults.
 
 use std::collections::VecDeque;
 
@@ -97,7 +97,8 @@ impl Loopback {
 
     /// The latest connection between two clients: the client that made the offer, and the session
     /// descriptions of the offer and of the answer.
-    pub(crate) fn descriptions(&self, client: usize, other: usize) -> Option<(usize, [String; 2])> {
+    #[must_use]
+    pub fn descriptions(&self, client: usize, other: usize) -> Option<(usize, [String; 2])> {
         let between = |[a, b]: &&[End; 2]| {
             (a.client, b.client) == (client, other) || (b.client, a.client) == (client, other)
         };
@@ -171,7 +172,8 @@ impl Loopback {
     }
 
     /// The session description of a client for one of its links.
-    pub(crate) fn description(client: usize, link: LinkId) -> Description {
+    #[must_use]
+    pub fn description(client: usize, link: LinkId) -> Description {
         Description { kind: String::new(), sdp: End { client, link }.to_text() }
     }
 
@@ -191,7 +193,8 @@ impl Loopback {
     }
 
     /// The client at the other end of a client's link.
-    pub(crate) fn peer(&self, client: usize, link: LinkId) -> Option<usize> {
+    #[must_use]
+    pub fn peer(&self, client: usize, link: LinkId) -> Option<usize> {
         self.other(End { client, link }).map(|end| end.client)
     }
 

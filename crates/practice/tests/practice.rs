@@ -4,16 +4,37 @@ use std::time::Duration;
 
 use game::settings::Settings;
 use game::{Action, Control, Direction, Phase, Session, Snapshot, StartGate};
-use practice::clients::{GAME, config, key};
 use practice::{Ghost, Opponent, Practice};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
+use seesaw_proof::ideal::key;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::id::RoomId;
+use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::{Driven, Task};
-use seesaw_room::{Input, Opening};
+use seesaw_room::{Config, Input, Opening};
 
 const COUNTDOWN: Duration = Duration::from_millis(3_400);
+
+const GAME: RoomId = RoomId::from_random(77);
+
+/// The configuration of the player, who creates the game.
+fn config() -> Config {
+    Config {
+        invitation: Invitation::public(GAME),
+        key: key(0),
+        incarnation: 0,
+        token: String::new(),
+        profile: seesaw_room::profile("P0", 0).expect("a letter and a digit are a name"),
+        opening: Opening::Create,
+        saved: None,
+        saved_age: Duration::ZERO,
+        seed: 1,
+        secret: Secret([4; 32]),
+    }
+}
 
 /// A player's tab: a session in a practice, driven as the app's driver does it.
 struct Tab {
@@ -36,12 +57,8 @@ impl Tab {
     fn of(practice: impl FnOnce(Instant) -> Practice) -> Self {
         let now = Instant::from_micros(1_000_000);
         let practice = practice(now);
-        let mut tab = Self {
-            session: Session::new(config(0, Opening::Create), now),
-            practice,
-            now,
-            work: Vec::new(),
-        };
+        let mut tab =
+            Self { session: Session::new(config(), now), practice, now, work: Vec::new() };
         tab.settle();
         tab
     }

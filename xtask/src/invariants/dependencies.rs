@@ -25,8 +25,8 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("broker", &["seesaw-protocol"]),
     ("world-counter", &["delta-crdt", "seesaw-protocol"]),
     ("practice", &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game"]),
-    ("sessions", &[]),
-    ("micro", &["delta-crdt", "seesaw-protocol", "seesaw-room", "game", "practice"]),
+    ("sessions", &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game", "practice"]),
+    ("micro", &["delta-crdt", "seesaw-protocol", "seesaw-room", "game", "sessions"]),
     (
         "simulation",
         &[

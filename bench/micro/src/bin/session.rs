@@ -11,11 +11,11 @@ use std::time::Duration;
 
 use game::message::{Message, decode};
 use game::{Action, Control, Direction, Session};
-use practice::Clients;
 use seesaw_protocol::peer::{Bytes, Channel};
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::{Driven, Task};
 use seesaw_room::{Command, Input};
+use sessions::Clients;
 
 const GUEST: &str = "20 presses of a guest, from the key to the bytes";
 const HOST: &str = "20 presses of a guest, relayed by a host of 8";

@@ -15,7 +15,6 @@ use game::message::{self, Message, Report, Verdict, Vote};
 use game::settings::{Settings, Twist};
 use game::stage::{RoundId, Stage, StageRecord, StageTag};
 use game::{Action, Admission, Control, Direction, GameEvent, GameState, limits};
-use practice::clients::{self, Clients, GAME};
 use practice::random::Rng;
 use seesaw_proof::hash::Purpose;
 use seesaw_proof::key::{Signature, Statement};
@@ -28,6 +27,7 @@ use seesaw_protocol::term::{Claim, Term};
 use seesaw_protocol::time::{Instant, RoomTime};
 use seesaw_room::engine::Queued;
 use seesaw_room::{Config, Input, LinkId, Opening, SocketId};
+use sessions::clients::{self, Clients, GAME};
 
 /// Bytes as a source of choices. When there are no more bytes, every choice is the first.
 struct Choices<'a>(&'a [u8]);
@@ -107,7 +107,7 @@ fn message(choices: &mut Choices) -> Vec<u8> {
                 key: clients::key(sender.into()),
                 nonce: Default::default(),
                 incarnation: 0,
-                request: practice::entries::member(player(sender), 0).request,
+                request: sessions::entries::member(player(sender), 0).request,
                 profile,
                 claim,
                 has_guests: choices.below(2) == 0,
@@ -167,7 +167,7 @@ fn room_message(choices: &mut Choices) -> RoomMessage {
         3 => RoomMessage::Ping { nonce, round_trip_ms: Some(u16::MAX) },
         4 => RoomMessage::Pong { nonce, now: RoomTime::from_micros(u64::MAX >> choices.below(64)) },
         5 => RoomMessage::Digest(claim(choices)),
-        6 => RoomMessage::Claim(practice::entries::claim(term(choices))),
+        6 => RoomMessage::Claim(sessions::entries::claim(term(choices))),
         7 => RoomMessage::Presence(present(choices)),
         8 => RoomMessage::Suspect(term(choices)),
         _ => RoomMessage::HandOver,
@@ -180,7 +180,7 @@ fn term(choices: &mut Choices) -> Term {
 }
 
 fn claim(choices: &mut Choices) -> Option<Claim> {
-    (choices.below(2) == 0).then(|| practice::entries::claim(term(choices)))
+    (choices.below(2) == 0).then(|| sessions::entries::claim(term(choices)))
 }
 
 fn present(choices: &mut Choices) -> Vec<Present> {

@@ -2,8 +2,8 @@
 
 use game::settings::Settings;
 use game::{Control, Direction, Phase};
-use practice::Clients;
-use practice::clients::player;
+use sessions::Clients;
+use sessions::clients::player;
 
 use crate::{SECOND, at_result, left, ready, started};
 

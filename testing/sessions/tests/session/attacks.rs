@@ -25,9 +25,6 @@ use game::commitment::Commitment;
 use game::delta::{Count, Delta, Digest, Section};
 use game::message::Message;
 use game::{GameEvent, GameState};
-use practice::clients::{GAME, config};
-use practice::entries::counts;
-use practice::{Clients, entries};
 use seesaw_proof::ideal;
 use seesaw_proof::key::{PublicKey, SignedBy};
 use seesaw_protocol::id::{PlayerId, Replica};
@@ -36,6 +33,9 @@ use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Hello, Nonce, Refusal};
 use seesaw_protocol::term::Term;
 use seesaw_room::{Event, Opening, RefusalReason};
+use sessions::clients::{GAME, config};
+use sessions::entries::counts;
+use sessions::{Clients, entries};
 
 use crate::{ROUND, playing, replica};
 
@@ -144,7 +144,7 @@ fn refusals(clients: &Clients, client: usize) -> Vec<RefusalReason> {
 
 /// The refusals with which a client has closed links since the last [`Clients::forget`].
 fn told(clients: &Clients, client: usize) -> Vec<Refusal> {
-    let told = |sent: &practice::clients::Sent| match sent.message {
+    let told = |sent: &sessions::clients::Sent| match sent.message {
         Message::Room(RoomMessage::Refused(refusal)) => Some(refusal),
         _ => None,
     };

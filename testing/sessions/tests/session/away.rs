@@ -2,11 +2,11 @@
 
 use game::settings::Settings;
 use game::{Away, Control, Direction, Phase, StartGate};
-use practice::Clients;
-use practice::clients::{config, player};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::profile::Participation;
 use seesaw_room::{Input, Opening};
+use sessions::Clients;
+use sessions::clients::{config, player};
 
 use crate::{SECOND, await_result, ready};
 

@@ -2,10 +2,10 @@
 
 use game::Control;
 use game::settings::Settings;
-use practice::Clients;
-use practice::clients::{config, player};
 use seesaw_protocol::id::PlayerId;
 use seesaw_room::{Connection, Opening};
+use sessions::Clients;
+use sessions::clients::{config, player};
 
 use crate::SECOND;
 

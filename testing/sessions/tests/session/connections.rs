@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use game::message::Message;
 use game::{Control, GameEvent};
-use practice::Clients;
-use practice::clients::{config, player};
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_room::{Connection, Ending, Event, Input, Opening, SocketId};
+use sessions::Clients;
+use sessions::clients::{config, player};
 
 use crate::SECOND;
 

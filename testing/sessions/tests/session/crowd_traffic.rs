@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use game::gesture::Reaction;
 use game::{Control, Direction, Phase};
-use practice::Clients;
-use practice::clients::{config, player};
 use seesaw_room::Opening;
+use sessions::Clients;
+use sessions::clients::{config, player};
 
 use crate::{SECOND, await_result, started};
 

@@ -5,10 +5,10 @@ use std::time::Duration;
 use game::settings::Settings;
 use game::twist::{Light, Signal};
 use game::{Control, Direction, Phase};
-use practice::Clients;
-use practice::clients::{config, player};
 use seesaw_protocol::profile::{Participation, Profile};
 use seesaw_room::Opening;
+use sessions::Clients;
+use sessions::clients::{config, player};
 
 use crate::SECOND;
 

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use game::Direction::{Left, Right};
 use game::{Action, Control, Direction, GameEvent, Phase};
-use practice::Clients;
-use practice::clients::player;
 use seesaw_room::engine::Queued;
 use seesaw_room::{Event, Opening};
+use sessions::Clients;
+use sessions::clients::player;
 
 use crate::{SECOND, started};
 
@@ -125,7 +125,7 @@ fn a_fast_guest_who_has_forgotten_its_presses_is_not_refused() {
     hammer(&mut clients, &[1], &[Left, Right], 1_000);
     clients.vanish(1);
 
-    let config = practice::clients::config(1, Opening::Join);
+    let config = sessions::clients::config(1, Opening::Join);
     let config = seesaw_room::Config { incarnation: 1, saved, saved_age: SECOND, ..config };
     let guest = clients.open(config, Duration::ZERO);
     for direction in [Left, Right].repeat(100) {

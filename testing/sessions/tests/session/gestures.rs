@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use game::gesture::Reaction;
 use game::{Control, Direction, GameEvent, Phase, limits};
-use practice::Clients;
-use practice::clients::{LiveDelivery, config, player};
 use seesaw_room::{Event, Opening};
+use sessions::Clients;
+use sessions::clients::{LiveDelivery, config, player};
 
 use crate::SECOND;
 

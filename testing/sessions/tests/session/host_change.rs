@@ -8,12 +8,12 @@ use game::message::Message;
 use game::settings::Settings;
 use game::stage::RoundId;
 use game::{Control, Direction, GameEvent, Phase};
-use practice::clients::{config, player};
-use practice::{Clients, entries};
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::profile::Participation;
 use seesaw_room::{Connection, Event, Input, Opening};
+use sessions::clients::{config, player};
+use sessions::{Clients, entries};
 
 use crate::{SECOND, await_result, started};
 

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use game::Control;
 use game::message::Message;
-use practice::Clients;
 use seesaw_protocol::peer::Channel;
+use sessions::Clients;
 
 use crate::{SECOND, started};
 

@@ -1,10 +1,10 @@
 //! A peer of a later version plays along, although it sends what this version does not know.
 
 use game::{GameEvent, limits};
-use practice::Clients;
-use practice::clients::config;
 use seesaw_protocol::peer::Channel;
 use seesaw_room::{Event, Opening, RefusalReason};
+use sessions::Clients;
+use sessions::clients::config;
 
 use crate::{await_result, playing};
 

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use game::{Action, Control, Direction, Phase};
-use practice::clients::{LiveDelivery, player};
 use seesaw_room::Input;
 use seesaw_room::engine::Queued;
+use sessions::clients::{LiveDelivery, player};
 
 use crate::{SECOND, await_result, started};
 

@@ -6,10 +6,10 @@ use std::time::Duration;
 use game::limits::PRESSES_PER_SECOND;
 use game::message::{self, Message};
 use game::{Control, Direction, Phase};
-use practice::Clients;
-use practice::clients::{Sent, player};
-use practice::entries::bytes_without_proofs;
 use seesaw_room::Input;
+use sessions::Clients;
+use sessions::clients::{Sent, player};
+use sessions::entries::bytes_without_proofs;
 
 use crate::{SECOND, await_result, started};
 

@@ -39,11 +39,11 @@ use std::time::Duration;
 use game::delta::Delta;
 use game::stage::RoundId;
 use game::{Control, Direction, Phase};
-use practice::clients::player;
-use practice::{Clients, entries};
 use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::term::Term;
+use sessions::clients::player;
+use sessions::{Clients, entries};
 
 const SECOND: Duration = Duration::from_secs(1);
 

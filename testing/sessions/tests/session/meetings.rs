@@ -7,12 +7,12 @@ use game::message::Message;
 use game::settings::Settings;
 use game::stage::RoundId;
 use game::{Control, Direction, GameEvent, Phase};
-use practice::clients::{LiveDelivery, Sent, config, player};
-use practice::{Clients, entries};
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Refusal};
 use seesaw_room::{Config, Connection, Ending, Event, Input, Opening};
+use sessions::clients::{LiveDelivery, Sent, config, player};
+use sessions::{Clients, entries};
 
 use crate::{SECOND, started};
 

@@ -7,11 +7,11 @@ use game::rules::{Standing, Tally};
 use game::settings::Settings;
 use game::team::Team;
 use game::{Control, Direction, Phase, Snapshot};
-use practice::Clients;
-use practice::clients::player;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
+use sessions::Clients;
+use sessions::clients::player;
 
 use crate::{SECOND, await_result};
 

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use game::settings::Settings;
 use game::{Control, Direction, GameEvent, Phase};
-use practice::Clients;
-use practice::clients::player;
 use seesaw_room::Event;
+use sessions::Clients;
+use sessions::clients::player;
 
 use crate::SECOND;
 

@@ -6,9 +6,9 @@ use game::party::RoundKind;
 use game::settings::{Settings, Twist};
 use game::twist::{Light, Lights, Referee, Signal};
 use game::{Control, Direction, LateStart, Phase};
-use practice::Clients;
-use practice::clients::{config, player};
 use seesaw_room::Opening;
+use sessions::Clients;
+use sessions::clients::{config, player};
 
 use crate::SECOND;
 

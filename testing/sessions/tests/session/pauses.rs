@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use game::settings::Settings;
 use game::{Admission, Control, Direction, Phase, Snapshot, limits};
-use practice::Clients;
-use practice::clients::{config, player};
 use seesaw_protocol::profile::{Participation, Profile};
 use seesaw_room::{Connection, Ending, Opening};
+use sessions::Clients;
+use sessions::clients::{config, player};
 
 use crate::{SECOND, at_result, await_result, left, ready};
 

@@ -8,8 +8,6 @@ use game::message::{Message, Report};
 use game::settings::Settings;
 use game::stage::{RoundId, Stage, StageRecord};
 use game::{Control, GameEvent, GameState, Phase, limits};
-use practice::clients::{GAME, config, key, player};
-use practice::{Clients, entries};
 use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::limits::{MESSAGE_BYTES, PLAYERS, PROTOCOL_VERSION};
@@ -18,6 +16,8 @@ use seesaw_protocol::peer::{self, Channel, DecodeError, Hello, Refusal};
 use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
 use seesaw_room::{Config, Connection, Ending, Event, Input, Opening, RefusalReason};
+use sessions::clients::{GAME, config, key, player};
+use sessions::{Clients, entries};
 
 use crate::{ROUND, SECOND, playing, removed_by, replica};
 

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use game::result::RoundResult;
 use game::{Control, Direction, Phase};
-use practice::Clients;
-use practice::clients::{config, player};
 use seesaw_room::{Config, Opening};
+use sessions::Clients;
+use sessions::clients::{config, player};
 
 use crate::{SECOND, await_result};
 

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use game::{Control, Direction, Phase, limits};
-use practice::Clients;
-use practice::clients::{config, player};
 use seesaw_room::{Input, Opening};
+use sessions::Clients;
+use sessions::clients::{config, player};
 
 use crate::{SECOND, await_result};
 

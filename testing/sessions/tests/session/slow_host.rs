@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use game::message::Message;
 use game::{Direction, Phase};
-use practice::Clients;
-use practice::clients::{LiveDelivery, Sent, player};
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_room::Input;
+use sessions::Clients;
+use sessions::clients::{LiveDelivery, Sent, player};
 
 use crate::{SECOND, await_result, started};
 

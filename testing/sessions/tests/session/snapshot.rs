@@ -1,10 +1,10 @@
 //! The part of a snapshot about each player's connection and choices.
 
 use game::{Control, Direction, Phase, PlayerSnapshot};
-use practice::Clients;
-use practice::clients::{config, player};
 use seesaw_protocol::profile::{Participation, Profile};
 use seesaw_room::{Config, Opening};
+use sessions::Clients;
+use sessions::clients::{config, player};
 use std::time::Duration;
 
 use crate::{SECOND, started};

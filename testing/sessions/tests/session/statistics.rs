@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use practice::Clients;
-use practice::clients::player;
 use seesaw_room::SessionStatistics;
+use sessions::Clients;
+use sessions::clients::player;
 
 fn statistics(clients: &Clients, client: usize) -> SessionStatistics {
     clients.session(client).statistics(clients.local(client))

@@ -5,9 +5,9 @@ use std::time::Duration;
 use game::settings::Settings;
 use game::team::Team;
 use game::{Control, Direction, GameProfile, Phase};
-use practice::Clients;
-use practice::clients::{self, player};
 use seesaw_room::Opening;
+use sessions::Clients;
+use sessions::clients::{self, player};
 
 use crate::SECOND;
 

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use game::settings::Settings;
 use game::{Action, Admission, Control, Direction, GameEvent, Phase, StartGate};
-use practice::Clients;
-use practice::clients::{config, player};
 use seesaw_room::{Connection, Ending, Event, Input, Opening};
+use sessions::Clients;
+use sessions::clients::{config, player};
 
 use crate::{SECOND, started};
 

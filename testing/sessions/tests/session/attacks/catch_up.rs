@@ -8,9 +8,6 @@ use game::message::Message;
 use game::settings::Settings;
 use game::stage::{RoundId, Stage, StageRecord};
 use game::{Control, Phase, limits};
-use practice::Clients;
-use practice::clients::{key, player};
-use practice::entries;
 use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
@@ -18,6 +15,9 @@ use seesaw_protocol::peer::Channel;
 use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
 use seesaw_room::Connection;
+use sessions::Clients;
+use sessions::clients::{key, player};
+use sessions::entries;
 
 use super::{
     ROUND, bring, commitment, count, counts, hello, impostor, nobodies_below, playing, presses,
@@ -208,7 +208,7 @@ fn a_guest_that_was_away_enters_phantoms_until_the_game_is_full() {
     bring(&mut clients, guest, Delta::from(RoomDelta { members, ..RoomDelta::default() }));
     assert_eq!(state(&clients, 0).remembered(), PLAYERS);
 
-    let newcomer = clients.join(practice::clients::config(50, seesaw_room::Opening::Join), SECOND);
+    let newcomer = clients.join(sessions::clients::config(50, seesaw_room::Opening::Join), SECOND);
     clients.pass(SECOND);
     let connection = clients.snapshot(newcomer).connection;
     assert_eq!(connection, Connection::Connected { server: true });
@@ -241,7 +241,7 @@ fn a_guest_that_was_away_takes_the_last_seat_that_can_be() {
     );
     assert!(state(&clients, 0).is_member(member.player), "it is believed");
 
-    let newcomer = clients.join(practice::clients::config(50, seesaw_room::Opening::Join), SECOND);
+    let newcomer = clients.join(sessions::clients::config(50, seesaw_room::Opening::Join), SECOND);
     clients.pass(SECOND);
     let connection = clients.snapshot(newcomer).connection;
     assert_eq!(connection, Connection::Connected { server: true });
@@ -343,10 +343,10 @@ fn a_stranger_uses_up_the_places_with_ids_that_come_and_go() {
     let mut clients = Clients::connected(2);
     for index in 2..=PLAYERS {
         let client =
-            clients.join(practice::clients::config(index, seesaw_room::Opening::Join), SECOND);
+            clients.join(sessions::clients::config(index, seesaw_room::Opening::Join), SECOND);
         clients.control(client, Control::Leave);
     }
-    let newcomer = clients.join(practice::clients::config(400, seesaw_room::Opening::Join), SECOND);
+    let newcomer = clients.join(sessions::clients::config(400, seesaw_room::Opening::Join), SECOND);
     clients.pass(SECOND);
     let connection = clients.snapshot(newcomer).connection;
     assert_eq!(connection, Connection::Connected { server: true });
@@ -358,7 +358,7 @@ fn somebody_who_knows_an_id_uses_up_its_incarnations() {
     clients.vanish(2);
     clients.pass(Duration::from_secs(4));
     clients.forget(0);
-    let client = clients.join_mute(practice::clients::config(2, seesaw_room::Opening::Join));
+    let client = clients.join_mute(sessions::clients::config(2, seesaw_room::Opening::Join));
     let term = Some(term(&clients));
     clients.greet(client, 0, &hello(key(2), u16::MAX, term));
     assert!(clients.link(0, client).is_none(), "{:?}", clients.events(0));

@@ -7,13 +7,13 @@ use game::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
 use game::message::Message;
 use game::stage::RoundId;
 use game::{Action, Control, Direction, Writer};
-use practice::Clients;
-use practice::clients::{config, key, player};
-use practice::entries::{self, live};
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Channel;
 use seesaw_room::{Input, Opening, RefusalReason};
+use sessions::Clients;
+use sessions::clients::{config, key, player};
+use sessions::entries::{self, live};
 
 use super::{
     ROUND, bring, count, counts, hello, impostor, playing, presses, refusals, replica,

@@ -9,8 +9,6 @@ use game::message::{Message, Report, Vote};
 use game::settings::Settings;
 use game::stage::{RoundId, Stage, StageRecord};
 use game::{Control, Direction};
-use practice::clients::player;
-use practice::{Clients, entries};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -21,6 +19,8 @@ use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Present, Refusal};
 use seesaw_protocol::term::{Claim, Term};
 use seesaw_room::Connection;
+use sessions::clients::player;
+use sessions::{Clients, entries};
 
 use super::{ROUND, replica, state, term};
 use crate::SECOND;

@@ -9,14 +9,14 @@ use game::limits::{self, INCARNATIONS, Rate};
 use game::message::{self, Message, Report, Verdict, Vote};
 use game::stage::RoundId;
 use game::{Control, Direction, Writer};
-use practice::clients::{key, player};
-use practice::{Clients, entries};
 use seesaw_proof::chain::Element;
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Refusal};
 use seesaw_room::RefusalReason;
+use sessions::clients::{key, player};
+use sessions::{Clients, entries};
 
 use super::{
     ROUND, commitment, impostor, playing, refusals, replica, returning_guest, told, try_forge,
@@ -283,7 +283,7 @@ fn a_guest_makes_another_one_flood_the_host_with_pings() {
     for _ in 0..limits::SUSPICIONS.burst {
         clients.forge(1, 2, Channel::Live, &question);
     }
-    let is_ping = |sent: &&practice::clients::Sent| {
+    let is_ping = |sent: &&sessions::clients::Sent| {
         matches!(sent.message, Message::Room(RoomMessage::Ping { .. }))
     };
     assert_eq!(clients.sent(2).iter().filter(is_ping).count(), 1);

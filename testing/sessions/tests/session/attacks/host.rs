@@ -9,8 +9,6 @@ use game::message::{self, Message};
 use game::settings::Settings;
 use game::stage::{RoundId, Stage, StageRecord};
 use game::{Control, Direction, GameEvent, Phase, Writer, limits};
-use practice::clients::{LiveDelivery, config, key, player};
-use practice::{Clients, entries};
 use seesaw_proof::chain::Element;
 use seesaw_proof::ideal;
 use seesaw_proof::key::{Secret, SignedBy};
@@ -23,6 +21,8 @@ use seesaw_protocol::profile::StampedProfile;
 use seesaw_protocol::term::{Claim, Term};
 use seesaw_protocol::time::RoomTime;
 use seesaw_room::{Connection, Input, Opening, RefusalReason};
+use sessions::clients::{LiveDelivery, config, key, player};
+use sessions::{Clients, entries};
 
 use super::{
     ROUND, count, counts, nobodies_below, playing, presses, refusals, replica, state, term,

@@ -8,14 +8,14 @@ use game::delta::Section;
 use game::message::Message;
 use game::settings::Settings;
 use game::{Admission, Control, GameEvent, limits};
-use practice::Clients;
-use practice::clients::{GAME, config, key, player};
 use seesaw_protocol::invitation::{Invitation, InviteCode};
 use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Refusal};
 use seesaw_protocol::term::Term;
 use seesaw_room::{Config, Connection, Ending, Opening, RefusalReason};
+use sessions::Clients;
+use sessions::clients::{GAME, config, key, player};
 
 use super::{hello, impostor, refusals, replica, state, term, try_forge};
 use crate::SECOND;

@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use game::message::{self, Message, Report};
 use game::{Control, GameEvent, GameState, limits};
-use practice::Clients;
-use practice::clients::{Sent, config, key, player};
 use seesaw_proof::key::{Signature, SignedBy};
 use seesaw_protocol::invitation::InviteProof;
 use seesaw_protocol::limits::MESSAGE_BYTES;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Hello, Refusal};
 use seesaw_room::{Connection, Event, Input, LinkId, Opening, RefusalReason};
+use sessions::Clients;
+use sessions::clients::{Sent, config, key, player};
 
 use super::hello;
 use crate::SECOND;

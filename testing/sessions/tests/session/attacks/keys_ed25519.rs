@@ -4,10 +4,11 @@ use std::time::Duration;
 
 use ed25519_dalek::{Signer, SigningKey, VerifyingKey};
 use game::GameEvent;
-use practice::clients::config;
-use practice::{Clients, Signatures};
+use practice::Signatures;
 use seesaw_proof::key::{Check, PublicKey, Signature, Statement};
 use seesaw_room::{Config, Connection, Event, Opening, RefusalReason};
+use sessions::Clients;
+use sessions::clients::config;
 
 const ED25519: Signatures = Signatures { sign, verify };
 

@@ -7,11 +7,11 @@ use game::delta::{Delta, RoundDelta};
 use game::message::Message;
 use game::stage::{Stage, StageRecord};
 use game::{Control, Direction, Phase, limits};
-use practice::clients::player;
-use practice::{Clients, entries};
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_room::Input;
+use sessions::clients::player;
+use sessions::{Clients, entries};
 
 use super::{ROUND, count, playing, presses, replica, state};
 use crate::SECOND;

@@ -3,12 +3,12 @@
 use game::delta::Delta;
 use game::message::Message;
 use game::{Control, GameEvent};
-use practice::clients::{config, key, player};
-use practice::{Clients, entries};
 use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::membership::{Member, Removal};
 use seesaw_protocol::peer::{Channel, Hello};
 use seesaw_room::{Event, Opening, RefusalReason};
+use sessions::clients::{config, key, player};
+use sessions::{Clients, entries};
 
 use super::{bring, hello, playing, refusals, returning_guest, state, term};
 use crate::{SECOND, removed_by};

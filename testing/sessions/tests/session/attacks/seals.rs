@@ -8,12 +8,12 @@ use game::message::Message;
 use game::settings::Settings;
 use game::stage::{RoundId, Stage, StageRecord};
 use game::{Control, Direction, GameEvent, Phase, Writer, limits};
-use practice::clients::player;
-use practice::{Clients, entries};
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::time::RoomTime;
+use sessions::clients::player;
+use sessions::{Clients, entries};
 
 use super::{
     ROUND, bring, count, counts, impostor, playing, presses, replica, returning_guest, state,

@@ -1,12 +1,12 @@
 //! The signalling server, and who takes an address there: neither ends a game that stands.
 
 use game::{Direction, Phase, limits};
-use practice::Clients;
-use practice::clients::{GAME, config, player};
 use seesaw_protocol::id::{Address, RoomId};
 use seesaw_protocol::limits::PROTOCOL_VERSION;
 use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
 use seesaw_room::{Connection, Input, Opening, SocketId};
+use sessions::Clients;
+use sessions::clients::{GAME, config, player};
 
 use super::{playing, presses};
 use crate::SECOND;

@@ -4,14 +4,14 @@ use game::delta::{Delta, Section};
 use game::message::{self, Message};
 use game::stage::StageRecord;
 use game::{Control, GameEvent, limits};
-use practice::clients::{config, key, player};
-use practice::{Clients, entries};
 use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Refusal};
 use seesaw_protocol::term::Term;
 use seesaw_room::{Connection, Ending, Event, Input, Opening};
+use sessions::clients::{config, key, player};
+use sessions::{Clients, entries};
 
 use super::{bring, hello, playing, refusals, replica, returning_guest, term};
 use crate::{SECOND, removed_by};

@@ -6,13 +6,13 @@ use game::gesture::{Gesture, Reaction};
 use game::message::{Message, Report, Vote};
 use game::stage::StageRecord;
 use game::{Control, GameEvent, limits};
-use practice::clients::{config, key, player};
-use practice::{Clients, entries};
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Hello};
 use seesaw_protocol::term::{Claim, Term};
 use seesaw_room::{Connection, Event, Opening, RefusalReason};
+use sessions::clients::{config, key, player};
+use sessions::{Clients, entries};
 
 use super::{hello, playing, refusals, replica, returning_guest, term, told, try_forge};
 use crate::SECOND;

@@ -1,6 +1,7 @@
 //! Faults that a test asks for: forged messages, and networks, servers and players that fail.
 
 use game::message::{self, Message};
+use practice::{Loopback, Signatures};
 use seesaw_protocol::handshake::{Side, Transcript, hash_description, hash_hello};
 use seesaw_protocol::id::{Address, PlayerId};
 use seesaw_protocol::invitation::InviteCodes;
@@ -10,8 +11,6 @@ use seesaw_protocol::signalling::{Envelope, Kind, Payload};
 use seesaw_room::{Input, LinkId, SocketId};
 
 use super::{Clients, GAME, LiveDelivery};
-use crate::loopback::Loopback;
-use crate::signatures::Signatures;
 
 impl Clients {
     /// Delivers bytes to a client as if they came from the other end of its link to `from`.

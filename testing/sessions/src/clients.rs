@@ -7,8 +7,8 @@
 //! ```
 //! use core::time::Duration;
 //! use game::{Control, Direction, Phase};
-//! use practice::Clients;
-//! use practice::clients::player;
+//! use sessions::Clients;
+//! use sessions::clients::player;
 //!
 //! let mut clients = Clients::connected(2);
 //! clients.control(0, Control::Start);
@@ -25,6 +25,7 @@ use std::collections::BTreeSet;
 
 use game::message::Message;
 use game::{Action, Control, Direction, GameEvent, Session, Snapshot};
+use practice::{IDEAL, Loopback, Signatures};
 use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::ideal;
 use seesaw_proof::key::{PublicKey, Secret};
@@ -35,9 +36,6 @@ use seesaw_protocol::time::Instant;
 use seesaw_room::engine::{Driven, Queued};
 use seesaw_room::transport::Incoming;
 use seesaw_room::{Config, Input, LinkId, Opening};
-
-use crate::loopback::Loopback;
-use crate::signatures::{IDEAL, Signatures};
 
 mod faults;
 mod shell;
