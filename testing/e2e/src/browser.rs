@@ -35,6 +35,7 @@ pub(crate) use self::launch::Motion;
 pub use self::launch::{Device, Engine};
 use crate::{
     console::{ConsoleLog, ConsoleMessage, Level},
+    stand_ins::StandIns,
     wait::{Poll, until},
 };
 
@@ -63,7 +64,8 @@ pub struct Browser {
 
 impl Browser {
     /// Starts a browser with its profile and logs in `folder`, which must not exist yet. A `launcher` starts
-    /// Chromium on another machine. With a `profile`, the browser keeps its data in that folder instead.
+    /// Chromium on another machine. With a `profile`, the browser keeps its data in that folder instead. With
+    /// `stand_ins`, Chromium takes them for the public servers.
     ///
     /// # Errors
     /// If the browser or its driver is missing, their versions don't match, or the browser does not answer.
@@ -73,12 +75,13 @@ impl Browser {
         motion: Motion,
         launcher: Option<&Path>,
         profile: Option<&Path>,
+        stand_ins: Option<&StandIns>,
         folder: &Path,
     ) -> Result<Self> {
         fs::create_dir(folder).with_context(|| format!("can't create {}", folder.display()))?;
         let server = match engine {
             Engine::Chromium => {
-                chromium::launch_config(device, motion, launcher, profile)?
+                chromium::launch_config(device, motion, launcher, profile, stand_ins)?
                     .start_driver(folder)
                     .await?
             }

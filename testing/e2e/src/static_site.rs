@@ -54,12 +54,22 @@ impl StaticSite {
 
     /// Serves the files of a folder.
     pub async fn serve(folder: &Path) -> Result<Self> {
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
-        let address = format!("http://{}{PATH}/", listener.local_addr()?);
         // As hosts of static files do.
         let not_found = ServeFile::new(folder.join("404.html"));
         let files = ServeDir::new(folder).not_found_service(not_found);
-        let router = Router::new().nest_service(PATH, files);
+        Self::listen(Router::new().nest_service(PATH, files)).await
+    }
+
+    /// Serves the files of a folder, and `index.html` with status 200 at every other path, as hosts of single-page
+    /// applications do.
+    pub async fn serve_page_at_every_path(folder: &Path) -> Result<Self> {
+        let files = ServeDir::new(folder).fallback(ServeFile::new(folder.join("index.html")));
+        Self::listen(Router::new().nest_service(PATH, files)).await
+    }
+
+    async fn listen(router: Router) -> Result<Self> {
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
+        let address = format!("http://{}{PATH}/", listener.local_addr()?);
         let running = tokio::spawn(async move {
             if let Err(error) = axum::serve(listener, router).await {
                 eprintln!("the file server ended: {error}");

@@ -24,6 +24,7 @@ use crate::{
     player::Player,
     players::gather_in_lobby,
     server::{self, Server},
+    stand_ins::StandIns,
 };
 
 /// Where screenshots and logs of failed tests are saved.
@@ -175,6 +176,7 @@ pub struct Testbed {
     /// The bot of the build that is served, if that build has its own.
     pub(crate) bot: RefCell<Option<PathBuf>>,
     motion: Cell<Motion>,
+    stand_ins: RefCell<Option<Rc<StandIns>>>,
     folder: TempDir,
     /// This test's share of [`PERMITS`], until the test ends or lets the next one begin.
     permits: RefCell<Option<SemaphorePermit<'static>>>,
@@ -194,6 +196,7 @@ impl Testbed {
             home,
             bot: RefCell::default(),
             motion: Cell::new(Motion::Reduced),
+            stand_ins: RefCell::default(),
             folder,
             permits,
         })
@@ -227,6 +230,17 @@ impl Testbed {
         let server = self.keep(Server::start(program, server_host(), options, &folder).await?);
         self.set_home(server.address());
         Ok(server)
+    }
+
+    /// Starts stand-ins for the public servers, which further players in Chromium reach under those servers' names.
+    /// Returns `None`, and marks the test as skipped, on a machine that can't have them.
+    pub async fn start_stand_ins(&self) -> Result<Option<Rc<StandIns>>> {
+        let stand_ins = StandIns::start(&self.path("stand-ins")).await?.map(Rc::new);
+        if stand_ins.is_none() {
+            harness::skip::because("it needs loopback addresses besides 127.0.0.1");
+        }
+        self.stand_ins.borrow_mut().clone_from(&stand_ins);
+        Ok(stand_ins)
     }
 
     /// Lets further players open another landing page.
@@ -266,8 +280,7 @@ impl Testbed {
         name: &str,
         device: Device,
     ) -> Result<Rc<Player>> {
-        let browser =
-            Browser::start(engine, device, self.motion.get(), None, None, &self.path(name)).await?;
+        let browser = self.start_browser(engine, device, None, None, &self.path(name)).await?;
         self.add_player(name, browser).await
     }
 
@@ -282,8 +295,7 @@ impl Testbed {
         let profile = self.path(&format!("{name}-profile"));
         fs::create_dir_all(&profile)?;
         let folder = self.path(&format!("{name}-{}", self.players.borrow().len()));
-        let browser =
-            Browser::start(engine, device, self.motion.get(), None, Some(&profile), &folder);
+        let browser = self.start_browser(engine, device, None, Some(&profile), &folder);
         self.add_player(name, browser.await?).await
     }
 
@@ -296,15 +308,23 @@ impl Testbed {
     ) -> Result<Rc<Player>> {
         let launcher = internet.add_machine(name, site, self.folder.path())?;
         let folder = self.path(name);
-        let browser = Browser::start(
-            Engine::Chromium,
-            Device::Desktop,
-            self.motion.get(),
-            Some(&launcher),
-            None,
-            &folder,
-        );
+        let browser =
+            self.start_browser(Engine::Chromium, Device::Desktop, Some(&launcher), None, &folder);
         self.add_player(name, browser.await?).await
+    }
+
+    async fn start_browser(
+        &self,
+        engine: Engine,
+        device: Device,
+        launcher: Option<&Path>,
+        profile: Option<&Path>,
+        folder: &Path,
+    ) -> Result<Browser> {
+        let stand_ins = self.stand_ins.borrow().clone();
+        let motion = self.motion.get();
+        Browser::start(engine, device, motion, launcher, profile, stand_ins.as_deref(), folder)
+            .await
     }
 
     async fn add_player(&self, name: &str, browser: Browser) -> Result<Rc<Player>> {

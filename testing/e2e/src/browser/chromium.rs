@@ -12,6 +12,7 @@ use super::{
     client::START_TIMEOUT,
     launch::{Device, LaunchConfig, Motion},
 };
+use crate::stand_ins::{PEERJS, STUN, StandIns};
 
 /// Headless, without network traffic of its own, and independent of the graphics card.
 const FLAGS: [&str; 13] = [
@@ -29,9 +30,8 @@ const FLAGS: [&str; 13] = [
     "--no-sandbox",
     // Containers have a small /dev/shm, and a tab crashes when it is full.
     "--disable-dev-shm-usage",
-    // A name that leads to this machine and is no loopback name: over plain HTTP it gives a page that
-    // is no secure context, as an address in a local network does.
-    "--host-resolver-rules=MAP seesaw.test 127.0.0.1",
+    // A proxy would resolve names itself, in spite of the rules in `name_flags`.
+    "--no-proxy-server",
     // The driver can't tell the role or the name of an element in a frame that has a process of its own.
     "--disable-site-isolation-trials",
     // Tests find elements by their English names.
@@ -46,12 +46,13 @@ pub(super) fn launch_config(
     motion: Motion,
     launcher: Option<&Path>,
     profile: Option<&Path>,
+    stand_ins: Option<&StandIns>,
 ) -> Result<LaunchConfig> {
     Ok(LaunchConfig {
         program: env::var_os("CHROMEDRIVER").unwrap_or_else(|| "chromedriver".into()),
         arguments: &["--port=0"],
         before_port: "started successfully on port",
-        capabilities: capabilities(device, motion, launcher, profile)?.into(),
+        capabilities: capabilities(device, motion, launcher, profile, stand_ins)?.into(),
         hint: HINT,
     })
 }
@@ -61,11 +62,15 @@ fn capabilities(
     motion: Motion,
     launcher: Option<&Path>,
     profile: Option<&Path>,
+    stand_ins: Option<&StandIns>,
 ) -> Result<ChromeCapabilities> {
     let mut capabilities = ChromeCapabilities::new();
     let more = env::var("CHROME_FLAGS").unwrap_or_default();
     for flag in FLAGS.into_iter().chain(more.split_whitespace()) {
         capabilities.add_arg(flag)?;
+    }
+    for flag in name_flags(stand_ins)? {
+        capabilities.add_arg(&flag)?;
     }
     if motion == Motion::Reduced {
         capabilities.add_arg("--force-prefers-reduced-motion")?;
@@ -95,4 +100,15 @@ fn capabilities(
     capabilities.add_experimental_option("browserStartupTimeout", START_TIMEOUT.as_millis())?;
     capabilities.set_browser_log_level(LoggingPrefsLogLevel::All)?;
     Ok(capabilities)
+}
+
+/// The flags that say where names lead. The names of the public servers lead to their stand-ins, or nowhere.
+fn name_flags(stand_ins: Option<&StandIns>) -> Result<Vec<String>> {
+    // A name that leads to this machine and is no loopback name: over plain HTTP it gives a page that
+    // is no secure context, as an address in a local network does.
+    let rules = "--host-resolver-rules=MAP seesaw.test 127.0.0.1";
+    let Some(stand_ins) = stand_ins else {
+        return Ok(vec![format!("{rules}, MAP {PEERJS} ~NOTFOUND, MAP {STUN} ~NOTFOUND")]);
+    };
+    Ok(vec![format!("{rules}, {}", stand_ins.host_rules()?), "--ignore-certificate-errors".into()])
 }

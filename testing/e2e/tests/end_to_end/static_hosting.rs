@@ -1,6 +1,8 @@
 //! The app on static hosting, below a path of its own, with the official `PeerServer` for the
 //! signalling, or without any server.
 
+mod public_servers;
+
 use std::{fs, rc::Rc};
 
 use anyhow::{Result, ensure};
@@ -81,6 +83,7 @@ fn a_site_without_a_server_says_so_and_offers_the_games_on_one_device() -> Resul
         browser.open(&format!("{}#R4CH3T", site.address())).await?;
         ana.failure().await?.wait_for_heading(NEEDS_SERVER).await?;
         ana.inspect("2-no-server").await?;
+        ensure!(!ana.text().await?.contains("public servers"), "the operator wants no server");
         browser.click(Role::Link, "Two players").await?;
         ana.lobby().await?;
         browser.type_characters("ad").await?;
