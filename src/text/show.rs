@@ -39,6 +39,10 @@ pub(crate) fn stakes(words: &Words, snapshot: &Snapshot) -> Option<String> {
 
 /// The sentence that names the earlier round whose pot a twisted round is played for, if there is one.
 pub(super) fn earlier_pot(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    if snapshot.teams.is_some() {
+        // Teams play for no pot.
+        return None;
+    }
     let round = snapshot.earlier_pot()?;
     Some(fill_in(words.for_earlier_pot(), &[], &[round.id.round_no.into(), round.outcome.pot]))
 }
