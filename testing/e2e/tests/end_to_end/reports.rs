@@ -85,7 +85,8 @@ fn a_phone_reports_a_proxy_without_websockets_also_after_a_retry() -> Result<()>
         testbed.set_home(&format!("http://seesaw.test:{port}/"));
         let ana = testbed.player("Ana", Device::Phone).await?;
         ana.browser().ignore_console("WebSocket handshake");
-        let probed = "performance.getEntriesByType('resource').some(it => it.name.endsWith('/id'))";
+        let probed =
+            "performance.getEntriesByType('resource').some(it => it.name.includes('/id?'))";
         ana.open_landing_page().await?.start_game("Ana").await?;
         let failure = ana.failure().await?;
         until_page(&ana, probed).await?;
