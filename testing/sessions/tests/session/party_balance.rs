@@ -105,7 +105,7 @@ fn the_fastest_of_four_wins_a_little_more_than_half_of_the_party_matches_without
 #[test]
 fn with_mix_the_fastest_of_four_wins_about_three_party_matches_in_five() {
     let party = Settings::default().with_party_switched(true);
-    assert!((25..=62).contains(&percent_won_by_the_fastest(party)));
+    assert!((55..=62).contains(&percent_won_by_the_fastest(party)));
 }
 
 #[test]

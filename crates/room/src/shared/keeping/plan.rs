@@ -12,6 +12,9 @@
 //! | *repeated* | another piece has the same values, because two pages have raced | joining the two |
 //! | *loose* | it is less than half full, and every request lists every piece | joining it with others |
 //!
+//! A *friend* is another page in the room. A *plain lattice* is a state that can't be split ([`Value::CAN_SPLIT`]), so
+//! its only purge replaces all pieces with one.
+//!
 //! Nothing is planned beyond the next request. So a page may die after any request, and another page can go on.
 //!
 //! Every write follows these rules, which `tests/rules.rs` checks:
@@ -58,7 +61,8 @@ pub(super) enum Step<D> {
     /// Asks which pieces are new or gone. A write asks that too.
     Read,
     Write(Write<D>),
-    /// Nothing is left to tidy. The search reads every piece, so it must not be repeated without a reason.
+    /// Nothing is left to tidy. Finding that out scans every piece in memory, so the page does not look again until it
+    /// has a new reason, such as its next write.
     StopTidying,
 }
 
@@ -78,7 +82,7 @@ pub(super) struct Write<D> {
 /// Returns the first of these steps that applies:
 ///
 /// 1. Read, if the page does not know what the store has.
-/// 2. Tidy, if that is due and has its turn.
+/// 2. Tidy, if that is due and has its turn. If there is nothing to tidy, stop tidying.
 /// 3. Store the page's own changes.
 /// 4. Read or wait. A read shows whether friends have stored their changes, and lets the page tidy afterwards.
 pub(super) fn next_step<V: Value>(facts: &Facts<'_, V>, now: Instant) -> Step<V::Delta> {
@@ -91,6 +95,8 @@ pub(super) fn next_step<V: Value>(facts: &Facts<'_, V>, now: Instant) -> Step<V:
         return read_at(now);
     }
 
+    // A failed request leaves the view unknown, so no backoff is running here. What remains is the minimum interval
+    // between two writes of changes, and tidying may use that time.
     let may_start = schedule.not_before <= now;
     let changes = unsent.own().filter(|_| may_start);
     let tidying_at = facts.tidying_at();
@@ -112,6 +118,7 @@ pub(super) fn next_step<V: Value>(facts: &Facts<'_, V>, now: Instant) -> Step<V:
     if is_tidying_due && may_start && facts.tidy().is_none() {
         return Step::StopTidying;
     }
+    // Friends' changes are due when they have waited so long that this page checks whether the store has them.
     let reasons = [unsent.due(), tidying_at].into_iter().flatten();
     read_at(reasons.fold(schedule.read_at, Instant::min))
 }
@@ -135,7 +142,8 @@ impl<V: Value> Facts<'_, V> {
         if is_full {
             self.make_space(&mut new, &state);
         } else if V::removals(changes).is_some() {
-            // A value that is overwritten again and again stays in a tiny piece, which each write replaces.
+            // A value that is overwritten again and again stays in a tiny piece, which each write replaces. `prune`
+            // returns a piece's live data only if that fits the limit.
             let is_nearly_empty =
                 |piece: &&Merged<_>| V::prune(&state, &piece.delta, TAKE_OVER_BYTES).is_some();
             let emptied = self.index.pieces().filter(is_nearly_empty);
@@ -146,12 +154,14 @@ impl<V: Value> Facts<'_, V> {
             new.fill(self.index.own_worth_joining(), SMALL_PIECE_BYTES);
         }
 
+        // A purge of a small state costs little. In a large one, a delay lets one purge cover several removals.
         let tidy_after = Some(if is_small { Duration::ZERO } else { PURGE_DELAY });
         Write { has_changes: true, is_purge: is_full, tidy_after, ..self.write_piece(new) }
     }
 
-    /// A full store takes only a write that does not make it grow. So the changes replace wasteful pieces, whatever
-    /// their size, until they free as much as they add. Each further piece that fits saves a header.
+    /// A full store takes only a write that does not make it grow. So the changes replace wasteful pieces, even
+    /// large ones, until they free as much as they add. Each further piece that fits saves a header. If all that is not
+    /// enough, the store refuses the write, and the changes wait.
     fn make_space(&self, new: &mut NewPiece<'_, V>, state: &V::Delta) {
         for piece in self.outdated(state).chain(self.repeated()) {
             if new.shrinks_store() {
@@ -162,9 +172,10 @@ impl<V: Value> Facts<'_, V> {
         new.fill(self.index.largest_first().into_iter().rev(), SMALL_PIECE_BYTES);
     }
 
-    /// The state that the store has once it has all of the page's own `changes`.
+    /// A state that has removed exactly what the store will have removed once it has the page's own `changes`.
     pub(super) fn stored_with(&self, changes: &V::Delta) -> Cow<'_, V::Delta> {
         if !self.unsent.has_friends() {
+            // The store lacks no friend's change, so with the page's own changes it has the page's state.
             return Cow::Borrowed(self.value.as_delta());
         }
         // The result only tells which values are removed, so changes that only add are not worth a copy of the state.
@@ -181,6 +192,7 @@ impl<V: Value> Facts<'_, V> {
     /// When the page tidies next, if it has a reason to.
     fn tidying_at(&self) -> Option<Instant> {
         let wanted_at = self.schedule.tidy_at?;
+        // The rate of purges yields if the store has refused a write, or is close to the limits of a room.
         let is_urgent = self.schedule.space != Space::Enough || self.index.is_crowded();
         if is_urgent || self.index.awaiting_split().is_some() {
             return Some(wanted_at);
@@ -200,20 +212,20 @@ impl<V: Value> Facts<'_, V> {
         }
 
         // Waste becomes every page's work when there is much of it, or when it keeps changes out.
-        let is_pressing = self.is_bloated() || self.schedule.space != Space::Enough;
+        let is_everybodys_work = self.is_bloated() || self.schedule.space != Space::Enough;
         let mut outdated = Vec::from_iter(self.outdated(self.index.stored()));
-        if !is_pressing {
+        if !is_everybodys_work {
             self.keep_own_work(&mut outdated);
         }
         if let Some((oldest, others)) = outdated.split_first() {
             return Some(self.replace(&[oldest], others));
         }
 
-        if is_pressing && let [largest, second, ..] = self.repeated()[..] {
+        if is_everybodys_work && let [largest, second, ..] = self.repeated()[..] {
             return Some(self.replace(&[largest, second], &[]));
         }
 
-        // Writes of changes join the loose pieces, unless those changes are so large that they leave no space.
+        // Writes of changes join the loose pieces, unless those changes are so large that they fill their piece.
         if self.index.loose().filter(|piece| piece.is_own).count() > LOOSE_PIECES {
             let mut new = NewPiece::<V>::new(self.index.stored(), V::Delta::default());
             new.fill(self.index.own_worth_joining(), SMALL_PIECE_BYTES);
@@ -222,8 +234,10 @@ impl<V: Value> Facts<'_, V> {
         None
     }
 
-    /// Replaces the `chosen` pieces with one that has their live data. Their copies and the `optional` pieces go too, as
-    /// far as the new piece stays small. If the first piece is too large for that, it is split instead.
+    /// Replaces the `chosen` pieces with one that has their live data. Copies of the first piece and the `optional`
+    /// pieces go too, as far as the new piece stays small.
+    ///
+    /// If the first piece alone is too large, it is split instead. In a store without space, it is rewritten whole.
     fn replace(
         &self,
         chosen: &[&Merged<V::Delta>],
@@ -276,7 +290,10 @@ impl<V: Value> Facts<'_, V> {
         self.write(delta, replaces)
     }
 
-    /// A write that counts as a purge, and after which the page goes on tidying. Forged pieces go with any others.
+    /// A write that counts as a purge, and after which the page goes on tidying.
+    ///
+    /// A *forged* piece does not decrypt, so no member has written it. It is not worth a request of its own, but is
+    /// deleted along with other pieces, or when it keeps changes out of a full store.
     fn write(&self, delta: V::Delta, mut replaces: Vec<PieceId>) -> Write<V::Delta> {
         if !replaces.is_empty() || self.schedule.space == Space::Full {
             replaces.extend(self.index.forged());

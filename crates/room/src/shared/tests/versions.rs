@@ -150,7 +150,7 @@ fn a_page_without_a_version_may_rebuild_the_rows_that_it_knows_whole() {
 
     let mut wide = Tab::<List<Wide>>::open_version(0, 2, server);
     wide.edit(|rows| {
-        *rows = List::from_iter([Wide { words: Words::default(), title: "c".into() }])
+        *rows = List::from_iter([Wide { words: Words::default(), title: "c".into() }]);
     });
 
     assert_eq!(wide.errors(), []);
