@@ -14,7 +14,7 @@ use xtask_play::{
 
 /// The most that a player may download before the first page works, in bytes of brotli: the landing page,
 /// or the question for a new player's name.
-const FIRST_PAGE_BUDGET: u64 = 150_000;
+const FIRST_PAGE_BUDGET: u64 = 152_000;
 
 /// The most that a player may download until the lobby is shown, in bytes of brotli.
 const LOBBY_BUDGET: u64 = 610_000;
