@@ -198,7 +198,8 @@ mod tests {
     #[test]
     fn each_budget_is_enforced() {
         let first = error("app_bg.wasm", FIRST_PAGE_BUDGET + 1);
-        assert!(first.contains("is 1 bytes over the budget of 150000 until the first"), "{first}");
+        let expected = format!("is 1 bytes over the budget of {FIRST_PAGE_BUDGET} until the first");
+        assert!(first.contains(&expected), "{first}");
         let second = error("game-1.wasm", LOBBY_BUDGET + 2);
         let expected = format!("is 2 bytes over the budget of {LOBBY_BUDGET} until the lobby");
         assert!(second.contains(&expected), "{second}");
