@@ -103,6 +103,10 @@ impl Attention {
     /// Draws the time from a press until the player's attempt at the next beat.
     fn gap(&mut self, beats: Beats, since_start: Duration) -> Duration {
         let beat = beats.nearest(since_start + self.haste);
+        if beat.at + beat.gap < since_start {
+            // A false clock is far beyond the round. There is no next beat to aim at, so the player keeps the tempo.
+            return beat.gap;
+        }
         // In the difference of two draws, small errors are more common than large ones.
         let later = self.rng.millis(0, self.unsteadiness_ms);
         let earlier = self.rng.millis(0, self.unsteadiness_ms);

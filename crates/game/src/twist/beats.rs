@@ -56,9 +56,11 @@ impl Beats {
     }
 
     /// The beat that is nearest to a time since the start of the round. After the round's end, the beats go on at their
-    /// last tempo.
+    /// last tempo, for another round's length. Any later time gives the last of those beats.
     #[must_use]
     pub fn nearest(self, since_start: Duration) -> Beat {
+        // A false clock can report any time, and the search visits every beat before it.
+        let since_start = since_start.min(self.length * 2);
         self.first_where(|beat| since_start <= beat.at + beat.gap / 2)
     }
 
@@ -164,6 +166,11 @@ mod tests {
             assert!(referee.judge(RULE, press(Left, beat.at)));
         }
         (referee, BEATS.all().nth(10).unwrap())
+    }
+
+    #[test]
+    fn a_time_far_beyond_the_round_does_not_overflow_the_number_of_a_beat() {
+        assert_eq!(BEATS.nearest(Duration::MAX), BEATS.nearest(Duration::from_secs(30)));
     }
 
     #[test]
