@@ -30,7 +30,10 @@ pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty
         _ if snapshot.starts_late => html! { <strong>{ words.you_start_late() }</strong> },
         _ if is_red => html! { <strong class="alarm">{ words.stop() }</strong> },
         // A foul that costs a wait is shown during that wait. The metronome tells of a missed beat.
-        Phase::Playing { .. } if let Some(foul) = penalty.last_foul.filter(|_| penalty.is_held) => {
+        Phase::Playing { .. }
+            if penalty.is_held
+                && let Some(foul) = penalty.last_foul =>
+        {
             // With a new key, each further foul shakes the words again.
             html! { <strong key={penalty.fouls} class="alarm foul">{ words.foul(foul) }</strong> }
         }

@@ -122,7 +122,7 @@ pub(in crate::view_model) fn can_defer_render(old: &Snapshot, new: &Snapshot) ->
 fn show_the_same_time(old: &Snapshot, new: &Snapshot) -> bool {
     let timed = |it: &Snapshot| {
         // The canvas shows the beat by the clock, without a new snapshot.
-        let signal = it.signal().filter(|_| !has_beat(it));
+        let signal = if has_beat(it) { None } else { it.signal() };
         (time_left(it).map(seconds), signal, it.late_start().is_some())
     };
     timed(old) == timed(new)

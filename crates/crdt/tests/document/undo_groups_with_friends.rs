@@ -120,7 +120,9 @@ fn run(mut dice: Dice) {
         grouped.amend(|folder| change(folder, &mut spares[0], Dice(seed)));
         single.edit(|folder| change(folder, &mut spares[1], Dice(seed)));
         ben.pull(&grouped);
-        if let Some(id) = any_row(ben.state(), &mut dice).filter(|_| dice.below(2) == 0) {
+        if let Some(id) = any_row(ben.state(), &mut dice)
+            && dice.below(2) == 0
+        {
             bens_names.insert(id, name);
             if dice.below(3) == 0 {
                 // An edit without undo counts as Ben's.

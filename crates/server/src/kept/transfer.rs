@@ -68,7 +68,10 @@ pub(crate) fn restore(
         eprintln!("the outdated file {} is now {}", file.display(), renamed.display());
     }
     // The operator may have named the outdated file by the name that it has just lost.
-    let from = renamed.as_deref().filter(|_| names_store).unwrap_or(from);
+    let from = match renamed.as_deref() {
+        Some(renamed) if names_store => renamed,
+        _ => from,
+    };
 
     let spool = Spool::of_input(from, file)?;
     let backup =

@@ -49,7 +49,7 @@ impl Replicated {
     }
 
     fn update_scores_for_late_start(&mut self, changes: &Changes) {
-        let running = self.state.stage().filter(|_| self.state.is_in_round());
+        let running = if self.state.is_in_round() { self.state.stage() } else { None };
         let with_late_start =
             running.filter(|it| RoundKind::of(it.settings, it.round.round_no) != RoundKind::Plain);
         let Some(record) = with_late_start else {

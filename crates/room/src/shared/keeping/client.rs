@@ -241,7 +241,9 @@ impl<D: State> StoreClient<D> {
         }
 
         // With any other refusal, the response says nothing about the room.
-        if let Some(response) = response.filter(|_| refusal.is_none_or(is_lack_of_space)) {
+        if let Some(response) = response
+            && refusal.is_none_or(is_lack_of_space)
+        {
             self.update_index::<V>(now, response, written, &mut update);
             self.unsent.keep_missing::<V>(self.index.stored(), started_at, now);
         }
@@ -324,8 +326,11 @@ impl<D: State> StoreClient<D> {
             // The store may refuse only writes, and a successful read ends the backoff.
             self.schedule.tidy_at = Some(now + IDLE_INTERVAL);
         }
-        // A lack of space for tidying holds back no change.
-        refusal.filter(|_| !lacks_space).map(Error::NotKept)
+        if lacks_space {
+            // A lack of space for tidying holds back no change.
+            return None;
+        }
+        refusal.map(Error::NotKept)
     }
 
     /// Records the pieces that are new or gone. `written` is the piece that the request has added.

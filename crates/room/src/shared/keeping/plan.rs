@@ -98,7 +98,7 @@ pub(super) fn next_step<V: Value>(facts: &Facts<'_, V>, now: Instant) -> Step<V:
     // A failed request leaves the view unknown, so no backoff is running here. What remains is the minimum interval
     // between two writes of changes, and tidying may use that time.
     let may_start = schedule.not_before <= now;
-    let changes = unsent.own().filter(|_| may_start);
+    let changes = if may_start { unsent.own() } else { None };
     let tidying_at = facts.tidying_at();
     let is_tidying_due = tidying_at.is_some_and(|at| at <= now);
 

@@ -286,7 +286,7 @@ impl Life {
         self.running().await;
         self.stop().await;
         copy_folder(&self.folder.path("data"), &self.folder.path("snapshot"));
-        let stream = self.bus.as_mut().filter(|_| self.is_on_stream).map(Bus::snapshot);
+        let stream = if self.is_on_stream { self.bus.as_mut().map(Bus::snapshot) } else { None };
         self.snapshot =
             Some(Snapshot { counts: self.counts.clone(), buried: self.buried.clone(), stream });
     }
@@ -310,7 +310,7 @@ impl Life {
     }
 
     async fn catch_up(&self) {
-        if let Some(bus) = self.bus.as_ref().filter(|_| self.is_on_stream) {
+        if let Some(bus) = self.bus_with_rooms() {
             bus.tick_until(self.sequence).await;
         }
     }
@@ -444,8 +444,12 @@ impl Life {
         }
     }
 
+    fn bus_with_rooms(&self) -> Option<&Bus> {
+        if self.is_on_stream { self.bus.as_ref() } else { None }
+    }
+
     fn nats(&self) -> Option<String> {
-        let bus = self.bus.as_ref().filter(|_| self.is_on_stream)?;
+        let bus = self.bus_with_rooms()?;
         Some(format!("--nats={}", bus.nats.address))
     }
 

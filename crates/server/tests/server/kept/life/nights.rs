@@ -46,7 +46,7 @@ impl Life {
         self.story.push(format!("{job} dies: {death:?}"));
         let before = self.pieces_of(job);
 
-        let outcome = if let Some(bus) = self.bus.as_ref().filter(|_| self.is_on_stream) {
+        let outcome = if let Some(bus) = self.bus_with_rooms() {
             death::back_up(&self.folder, bus, job, death).await
         } else {
             // The signal for an exceeded limit kills the program.
