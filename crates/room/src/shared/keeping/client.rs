@@ -346,20 +346,23 @@ impl<D: State> StoreClient<D> {
             new.extend(self.open::<V>(piece, update));
         }
 
-        if let Some(id) = written
-            && let Some(written) = self.index.pieces().find(|piece| piece.id == id)
-        {
-            // The writer of a removal may have finished its purge before this page stored the removed value.
-            for piece in &mut new {
-                piece.is_own |= V::outdates(&piece.delta, &written.delta);
-            }
+        let mut has_new_work = new.iter().any(|piece| piece.is_own);
+        let written = self.index.pieces().find(|piece| Some(piece.id) == written);
+        if let Some(written) = written {
+            let id = written.id;
             // Another page has done the same tidying. A random wait keeps the two from racing again.
             let has_rival = new.iter().any(|piece| V::overlaps(&written.delta, &piece.delta));
             if has_rival && !update.has_stored_changes {
                 self.schedule.tidy_at = Some(now + PURGE_DELAY * u32::from(1 + id[0] % 8));
             }
+            // The writer of a removal may have finished its purge before this page stored the removed value. This page
+            // takes on only that one purge. If it took over the friend's piece, it would inherit her later purges too.
+            if new.iter().any(|piece| V::outdates(&piece.delta, &written.delta)) {
+                self.index.record_missed_removal(id);
+                has_new_work = true;
+            }
         }
-        if new.iter().any(|piece| piece.is_own) && self.schedule.tidy_at.is_none() {
+        if has_new_work && self.schedule.tidy_at.is_none() {
             self.schedule.tidy_by(now + PURGE_DELAY);
         }
 

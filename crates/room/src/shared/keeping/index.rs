@@ -21,6 +21,8 @@ pub(super) struct Merged<D> {
     pub(super) is_own: bool,
     /// Whether this page has just written the piece, and has yet to split it.
     pub(super) awaits_split: bool,
+    /// Whether this page has written the piece without knowing of a friend's piece that removes one of its values.
+    pub(super) has_missed_removal: bool,
 }
 
 impl<D> Merged<D> {
@@ -30,7 +32,15 @@ impl<D> Merged<D> {
         bytes: usize,
         is_own: bool,
     ) -> Self {
-        Self { id, weight: V::weigh(&delta), delta, bytes, is_own, awaits_split: false }
+        Self {
+            id,
+            weight: V::weigh(&delta),
+            delta,
+            bytes,
+            is_own,
+            awaits_split: false,
+            has_missed_removal: false,
+        }
     }
 
     fn size(&self) -> usize {
@@ -108,6 +118,12 @@ impl<D: State> PieceIndex<D> {
     pub(super) fn cancel_splits(&mut self) {
         for piece in &mut self.merged {
             piece.awaits_split = false;
+        }
+    }
+
+    pub(super) fn record_missed_removal(&mut self, id: PieceId) {
+        if let Some(piece) = self.merged.iter_mut().find(|piece| piece.id == id) {
+            piece.has_missed_removal = true;
         }
     }
 

@@ -320,7 +320,8 @@ impl<'a, V: Value> Facts<'a, V> {
         self.index.pieces().filter(|piece| V::outdates(state, &piece.delta))
     }
 
-    /// Keeps the `outdated` pieces that hold a value whose removal is recorded in one of this page's own pieces.
+    /// Keeps the `outdated` pieces that this page must purge: those that hold a value whose removal is recorded in one
+    /// of its own pieces, and those that it has written without knowing of a removal.
     pub(super) fn keep_own_work(&self, outdated: &mut Vec<&Merged<V::Delta>>) {
         if outdated.is_empty() || self.index.is_all_own() {
             return;
@@ -331,7 +332,8 @@ impl<'a, V: Value> Facts<'a, V> {
                 own_removals.merge(&removals);
             }
         }
-        outdated.retain(|piece| V::outdates(&own_removals, &piece.delta));
+        outdated
+            .retain(|piece| piece.has_missed_removal || V::outdates(&own_removals, &piece.delta));
     }
 
     /// The largest piece that shares values with other pieces, and then those pieces. Empty if nothing is repeated.
