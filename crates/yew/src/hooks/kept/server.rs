@@ -33,6 +33,13 @@ const SHORT_DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(5);
 /// The longest valid response: all pieces of a room, and ample space for their ids.
 const MAX_RESPONSE_BYTES: usize = ROOM_BYTES + (1 << 16);
 
+/// The body of a response.
+enum Body {
+    Complete(Vec<u8>),
+    /// It exceeds [`MAX_RESPONSE_BYTES`], so the download was aborted.
+    TooLarge,
+}
+
 /// A request that was sent.
 pub(super) struct Exchange {
     response_promise: Promise,
@@ -92,9 +99,12 @@ impl Exchange {
     pub(super) async fn response(&self) -> Option<Response> {
         let response = self.head().await?;
         let refusal = match response.status() {
-            200 => match Response::decode(&self.download(&response).await?) {
-                Ok(response) => return Some(response),
-                Err(_) => Refusal::Off,
+            200 => match self.download(&response).await? {
+                Body::Complete(bytes) => match Response::decode(&bytes) {
+                    Ok(response) => return Some(response),
+                    Err(_) => Refusal::Off,
+                },
+                Body::TooLarge => Refusal::Failed,
             },
             // The server does not keep rooms: it is an older version, a PeerServer or a plain file server.
             404 | 405 | 501 => Refusal::Off,
@@ -120,9 +130,8 @@ impl Exchange {
         Some(response.unchecked_into())
     }
 
-    /// Reads the body as a stream, so that each chunk restarts the timeout. Returns `None` if the download fails or
-    /// exceeds [`MAX_RESPONSE_BYTES`].
-    async fn download(&self, response: &JsValue) -> Option<Vec<u8>> {
+    /// Reads the body as a stream, so that each chunk restarts the timeout. Returns `None` if the download fails.
+    async fn download(&self, response: &JsValue) -> Option<Body> {
         let call = |target: &JsValue, name| {
             property(target, name).dyn_ref::<Function>()?.call0(target).ok()
         };
@@ -137,11 +146,11 @@ impl Exchange {
             match property(&read, "value").dyn_ref::<Uint8Array>() {
                 Some(chunk) => bytes.extend(chunk.to_vec()),
                 // The stream has ended.
-                None => return Some(bytes),
+                None => return Some(Body::Complete(bytes)),
             }
         }
         self.abort.abort();
-        None
+        Some(Body::TooLarge)
     }
 
     /// Schedules the request's abort for when it has been idle for `max_idle`. This replaces the previous timeout.

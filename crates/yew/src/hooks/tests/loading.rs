@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use js_sys::{Function, Uint8Array};
-use seesaw_protocol::kept::Response;
+use seesaw_protocol::kept::{ROOM_BYTES, Refusal, Response};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::*;
@@ -39,8 +39,13 @@ struct Server(JsValue);
 impl Server {
     /// The headers of the store's answers, and of those about the time, are each `exact`, `stale` or `none`.
     fn start(store_headers: &str, time_headers: &str) -> Self {
+        Self::with_answer(&Response::default().encode(), store_headers, time_headers)
+    }
+
+    /// Like [`Self::start`], with `answer` as the body of the store's answers.
+    fn with_answer(answer: &[u8], store_headers: &str, time_headers: &str) -> Self {
         forget_offset();
-        let room = Uint8Array::from(&Response::default().encode()[..]);
+        let room = Uint8Array::from(answer);
         let start = Function::new_with_args("room, storeHeaders, timeHeaders", SERVER);
         Self(
             start
@@ -140,6 +145,19 @@ async fn an_answer_with_an_age_of_23_days_moves_no_clock_and_the_page_loads_all_
 
     assert!(page.is_behind_by(Duration::ZERO));
     assert_eq!(server_time::remembered_offset_ms(), None);
+    page.unmount().await;
+}
+
+#[wasm_bindgen_test]
+async fn an_answer_that_is_larger_than_any_room_is_an_error_and_the_page_has_not_loaded() {
+    let server = Server::with_answer(&vec![0; 2 * ROOM_BYTES], "exact", "exact");
+    server.call("sendRoom");
+    server.call("sendTime");
+
+    let page = enter().await;
+    page.wait_for_error(Error::NotKept(Refusal::Failed)).await;
+
+    assert!(!page.has_loaded().await);
     page.unmount().await;
 }
 
