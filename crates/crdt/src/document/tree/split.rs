@@ -13,13 +13,25 @@ use crate::document::{
 impl Tree {
     /// Returns whether `piece` holds a value that this tree has removed or overwritten, or whose parent it has removed.
     pub fn outdates(&self, piece: &Self) -> bool {
-        piece.nodes.iter().any(|node| {
-            if self.seen.contains(node.dot) {
-                self.nodes.get(node.dot).is_none()
-            } else {
-                self.is_removed(node.parent)
+        // A page asks this of every piece before each purge. So both trees are walked side by side, in the order of
+        // their dots, which is several times faster than a search for each node.
+        for span in piece.seen.spans() {
+            let seen = self.seen.span_of(span.first());
+            let mut live = self.nodes.within(span);
+            for node in piece.nodes.within(span) {
+                let is_seen =
+                    seen.is_some_and(|it| it.contains(node.dot)) || self.seen.contains(node.dot);
+                let is_outdated = if is_seen {
+                    !live.any(|it| it.dot == node.dot)
+                } else {
+                    self.is_removed(node.parent)
+                };
+                if is_outdated {
+                    return true;
+                }
             }
-        })
+        }
+        false
     }
 
     /// Returns whether both trees hold one of the same values.
@@ -137,4 +149,54 @@ impl Tree {
 
 fn size_of_node(node: &Node) -> usize {
     NODE_BYTES + node.value.len()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::document::nodes::Form;
+
+    const fn dot(writer: u64, number: u32) -> Dot {
+        Dot { writer, number }
+    }
+
+    /// The dots of two writers, each with its parent.
+    const NODES: [(Dot, Dot); 5] = [
+        (dot(1, 1), Dot::ROOT),
+        (dot(1, 2), dot(1, 1)),
+        (dot(1, 3), Dot::ROOT),
+        (dot(1, 4), dot(1, 3)),
+        (dot(2, 1), dot(1, 3)),
+    ];
+
+    /// The tree in which each digit of `number`, in base 3, says whether a node is unseen, removed or live.
+    fn tree(mut number: u32) -> Tree {
+        let mut tree = Tree::default();
+        for (dot, parent) in NODES {
+            let digit = number % 3;
+            number /= 3;
+            if digit >= 1 {
+                tree.see(Span::of(dot));
+            }
+            if digit == 2 {
+                tree.push(Node::new(dot, parent, 0, Form::Value, [].into()));
+            }
+        }
+        tree
+    }
+
+    #[test]
+    fn a_piece_is_outdated_by_the_removal_of_a_node_or_of_an_unseen_nodes_parent() {
+        let trees: [Tree; 243] = core::array::from_fn(|it| tree(it.try_into().unwrap()));
+        for state in &trees {
+            let is_gone = |node: &Node| {
+                let is_orphan = !state.seen.contains(node.dot) && state.is_removed(node.parent);
+                is_orphan || state.is_removed(node.dot)
+            };
+            for piece in &trees {
+                let expected = piece.nodes.iter().any(is_gone);
+                assert_eq!(state.outdates(piece), expected, "{state:?} and {piece:?}");
+            }
+        }
+    }
 }
