@@ -155,7 +155,8 @@ async fn an_answer_that_is_larger_than_any_room_is_an_error_and_the_page_has_not
     server.call("sendTime");
 
     let page = enter().await;
-    page.wait_for_error(Error::NotKept(Refusal::Failed)).await;
+    let error = Error::NotKept(Refusal::Failed);
+    until("the error", || page.errors.borrow().contains(&error)).await;
 
     assert!(!page.has_loaded().await);
     page.unmount().await;
