@@ -29,7 +29,7 @@ use crate::browser::focus::PageFocus;
 use crate::browser::{address, random};
 use crate::components::Preference;
 use crate::input::shortcuts;
-use crate::storage::identity::Identity;
+use crate::storage::identity::{self, Identity};
 use crate::storage::{person, preferences, scores};
 use crate::view_model::{Page, Pasted, Route, Shortcut};
 
@@ -277,6 +277,10 @@ impl App {
     /// Enters the game whose host has answered a knock with `invitation`.
     fn enter_after_knock(&mut self, ctx: &Context<Self>, invitation: Invitation) {
         let game = invitation.room;
+        // An identity that has never played is left over from an earlier knock, which may have had another name.
+        if Identity::load(game).is_some_and(|it| it.incarnation == 0) {
+            identity::forget(game);
+        }
         address::replace(invitation, address::is_display());
         self.arrive(ctx, true);
         // A host who types the code of their own lobby wants a second player.

@@ -76,6 +76,24 @@ fn a_removed_player_can_ask_again_and_is_told_of_a_replaced_link() -> Result<()>
 }
 
 #[test]
+fn a_person_who_was_refused_and_types_another_name_enters_under_that_name() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        let code = ana.lobby().await?.code().await?;
+        remove(ana, "Ben").await?;
+        ben.failure().await?.click("Ask to join again").await?;
+        ana.browser().click(Role::Button, "Not now").await?;
+        ben.failure().await?.wait_for_text("The host has not let you back in").await?;
+
+        ben.open_landing_page().await?.enter_code("Dora", &code).await?;
+        ana.wait_for_text("Dora").await?;
+        ana.browser().click(Role::Button, "Let in").await?;
+
+        ben.lobby().await?.wait_for_players(&["Ana", "Dora"]).await
+    })
+}
+
+#[test]
 fn a_browser_s_other_player_returns_unasked_after_a_removal() -> Result<()> {
     run_test(async |testbed| {
         let [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
