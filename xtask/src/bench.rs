@@ -64,7 +64,7 @@ enum Measurement {
     Frames,
     /// The time from a click to the other screens in `examples/shared-counter`, beside bare pages (2 minutes)
     Example,
-    /// A kept list of 10,000 rows beside Yjs: a tick, the opening, and the size after removals (4 minutes)
+    /// A kept list beside Yjs: a tick, the opening, the size after removals, and twelve writers (15 minutes)
     Library,
     /// The time from a key to the other screen, with two pages and up to 14 bots (4 minutes)
     Show,
