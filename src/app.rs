@@ -261,6 +261,9 @@ impl App {
     /// may want to continue as the player of another tab.
     fn arrive(&mut self, ctx: &Context<Self>, is_named: bool) -> bool {
         self.is_named = is_named;
+        if is_named && let Some(invitation) = address::invitation() {
+            forget_unused_identity(invitation.room);
+        }
         if let Content::Join(game) = Content::of_page(is_named)
             && is_named
             && !newcomer::must_choose(game, &person::suggestion().name)
@@ -277,10 +280,6 @@ impl App {
     /// Enters the game whose host has answered a knock with `invitation`.
     fn enter_after_knock(&mut self, ctx: &Context<Self>, invitation: Invitation) {
         let game = invitation.room;
-        // An identity that has never played is left over from an earlier knock, which may have had another name.
-        if Identity::load(game).is_some_and(|it| it.incarnation == 0) {
-            identity::forget(game);
-        }
         address::replace(invitation, address::is_display());
         self.arrive(ctx, true);
         // A host who types the code of their own lobby wants a second player.
@@ -350,4 +349,12 @@ fn create_game(profile: Profile) -> Route {
 fn enter_game(game: RoomId, identity: &Identity) {
     person::remember(&identity.profile);
     identity.save(game);
+}
+
+/// Forgets this tab's identity if it has never played. It is then left over from a knock, which may have had another
+/// name than the one that the person gives now.
+fn forget_unused_identity(game: RoomId) {
+    if Identity::load(game).is_some_and(|it| it.incarnation == 0) {
+        identity::forget(game);
+    }
 }

@@ -75,21 +75,35 @@ fn a_removed_player_can_ask_again_and_is_told_of_a_replaced_link() -> Result<()>
     })
 }
 
+/// Has Ana remove Ben and refuse his request. He then enters `code_or_link` under another name, and is let in.
+async fn return_under_another_name(ana: &Player, ben: &Player, code_or_link: &str) -> Result<()> {
+    remove(ana, "Ben").await?;
+    ben.failure().await?.click("Ask to join again").await?;
+    ana.browser().click(Role::Button, "Not now").await?;
+    ben.failure().await?.wait_for_text("The host has not let you back in").await?;
+
+    ben.open_landing_page().await?.enter_code("Dora", code_or_link).await?;
+    ana.wait_for_text("Dora").await?;
+    ana.browser().click(Role::Button, "Let in").await?;
+
+    ben.lobby().await?.wait_for_players(&["Ana", "Dora"]).await
+}
+
 #[test]
-fn a_person_who_was_refused_and_types_another_name_enters_under_that_name() -> Result<()> {
+fn a_person_who_was_refused_and_types_another_name_with_the_code_enters_under_it() -> Result<()> {
     run_test(async |testbed| {
         let [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         let code = ana.lobby().await?.code().await?;
-        remove(ana, "Ben").await?;
-        ben.failure().await?.click("Ask to join again").await?;
-        ana.browser().click(Role::Button, "Not now").await?;
-        ben.failure().await?.wait_for_text("The host has not let you back in").await?;
+        return_under_another_name(ana, ben, &code).await
+    })
+}
 
-        ben.open_landing_page().await?.enter_code("Dora", &code).await?;
-        ana.wait_for_text("Dora").await?;
-        ana.browser().click(Role::Button, "Let in").await?;
-
-        ben.lobby().await?.wait_for_players(&["Ana", "Dora"]).await
+#[test]
+fn a_person_who_was_refused_and_types_another_name_with_the_link_enters_under_it() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        let link = ana.lobby().await?.link().await?;
+        return_under_another_name(ana, ben, &link).await
     })
 }
 
