@@ -16,7 +16,7 @@ pub(super) struct Merged<D> {
     /// The length of the plaintext.
     pub(super) bytes: usize,
     /// The delta's [weight](Value::weigh).
-    weight: usize,
+    pub(super) weight: usize,
     /// Whether it is this page's work to join the piece with others, and to purge what the piece has removed.
     pub(super) is_own: bool,
     /// Whether this page has just written the piece, and has yet to split it.
@@ -169,6 +169,11 @@ impl<D> PieceIndex<D> {
 
     pub(super) fn is_all_own(&self) -> bool {
         self.pieces().all(|piece| piece.is_own)
+    }
+
+    /// The [weight](Value::weigh) of all merged pieces.
+    pub(super) fn weight(&self) -> usize {
+        self.pieces().map(|piece| piece.weight).sum()
     }
 
     /// Whether the pieces are mostly outdated or repeated, given the size of the state.

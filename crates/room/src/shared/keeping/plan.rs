@@ -142,12 +142,8 @@ impl<V: Value> Facts<'_, V> {
         if is_full {
             self.make_space(&mut new, &state);
         } else if V::removals(changes).is_some() {
-            // A value that is overwritten again and again stays in a tiny piece, which each write replaces. `prune`
-            // returns a piece's live data only if that fits the limit.
-            let is_nearly_empty =
-                |piece: &&Merged<_>| V::prune(&state, &piece.delta, TAKE_OVER_BYTES).is_some();
-            let emptied = self.index.pieces().filter(is_nearly_empty);
-            let emptied = emptied.filter(|piece| V::outdates(changes, &piece.delta));
+            // A value that is overwritten again and again stays in a tiny piece, which each write replaces.
+            let emptied = self.nearly_emptied_by(changes, &state);
             new.fill(emptied, SMALL_PIECE_BYTES.min(new.size() + TAKE_OVER_BYTES));
         }
         if self.index.loose().count() >= LOOSE_PIECES {
@@ -318,6 +314,21 @@ impl<'a, V: Value> Facts<'a, V> {
     /// The pieces that hold a value which `state` has removed, the oldest first.
     pub(super) fn outdated(&self, state: &V::Delta) -> impl Iterator<Item = &'a Merged<V::Delta>> {
         self.index.pieces().filter(|piece| V::outdates(state, &piece.delta))
+    }
+
+    /// The pieces that `changes` outdate, and that have at most [`TAKE_OVER_BYTES`] of live data in `state`.
+    fn nearly_emptied_by(
+        &self,
+        changes: &V::Delta,
+        state: &V::Delta,
+    ) -> impl Iterator<Item = &'a Merged<V::Delta>> {
+        // No piece has lost more than all pieces together. That rules out most pieces without a look at their values.
+        let lost = (self.index.weight() + V::weigh(changes)).saturating_sub(V::weigh(state));
+        self.index.pieces().filter(move |piece| {
+            piece.weight <= lost + TAKE_OVER_BYTES
+                && V::prune(state, &piece.delta, TAKE_OVER_BYTES).is_some()
+                && V::outdates(changes, &piece.delta)
+        })
     }
 
     /// Keeps the `outdated` pieces that this page must purge: those that hold a value whose removal is recorded in one
