@@ -92,11 +92,13 @@ fn NewItem() -> Html {
 }
 
 /// A row loses the keyboard's focus when it moves or goes. This returns the focus to that row, or
-/// else passes it to the next row, the previous row, or the field.
+/// else passes it to the next row, the previous row, or the field. If a row goes while the user is
+/// correcting it, its gap gets the focus, because a typed space would tick the next row.
 #[hook]
 fn use_steady_focus() {
     let candidates = [
         "li :focus-visible",
+        "li:has(.correction:focus), .gap:focus",
         "li:has(:focus-visible) ~ li input",
         "ul:has(:focus-visible) li:nth-last-child(2 of :not(.gap)) input",
         "main:has(li :focus-visible) #new",

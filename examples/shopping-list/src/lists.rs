@@ -6,7 +6,7 @@ use web_sys::{HtmlInputElement, Storage, window};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::typing::use_typing;
+use crate::typing::{Typing, use_typing};
 use crate::{APPLICATION, Shopping};
 
 /// The most characters of a list's name, which then fits one line of a phone.
@@ -59,13 +59,14 @@ pub(crate) fn Lists() -> Html {
 
 #[component]
 fn Title() -> Html {
-    let value = use_selector(|list: &Shopping| list.title.get().clone());
-    let (onfocus, oninput) = use_typing(|list, title| list.title.set(title));
+    let title = use_selector(|list: &Shopping| list.title.get().clone());
+    let Typing { draft, onfocus, oninput, onblur } = use_typing(|list, text| list.title.set(text));
+    let value = draft.unwrap_or(title);
     let maxlength = MAX_NAME_CHARS.to_string();
     html! {
         <form onsubmit={|event: SubmitEvent| event.prevent_default()}>
             <label for="title">{ "Name of this list" }</label>
-            <input id="title" {value} {maxlength} autocomplete="off" {onfocus} {oninput} />
+            <input id="title" {value} {maxlength} autocomplete="off" {onfocus} {oninput} {onblur} />
         </form>
     }
 }

@@ -7,7 +7,7 @@ use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::Shopping;
-use crate::typing::use_typing;
+use crate::typing::{Typing, use_typing};
 
 /// How long a person needs to notice that another row has come under the finger. That is also
 /// longer than a double tap.
@@ -34,7 +34,9 @@ pub(crate) fn Row(&RowProps { id, place }: &RowProps) -> Html {
         is_correcting.set(false);
         // With the same text in the same width, the gap is as high as the row was.
         let text = last_text.borrow().clone();
-        return html! { <li class="gap"><s>{ text }</s><small>{ "Removed" }</small></li> };
+        return html! {
+            <li class="gap" tabindex="-1"><s>{ text }</s><small>{ "Removed" }</small></li>
+        };
     };
     last_text.replace(text.clone());
 
@@ -105,32 +107,56 @@ struct CorrectionProps {
     on_end: Callback<()>,
 }
 
-/// A field that covers an item's text until it loses the focus. An item without a text is removed then.
+/// A field that covers an item's text until it loses the focus. If the field is empty then, the
+/// item is removed. Escape cancels the correction.
 #[component]
 fn Correction(props: &CorrectionProps) -> Html {
     let id = props.id;
     let room = use_room::<Shopping>();
-    let (onfocus, oninput) = use_typing(move |list, text| list.items[id].text.set(text));
+    let original = use_state(|| props.text.to_string());
+    let fallback = original.clone();
+    let Typing { draft, onfocus, oninput, .. } = use_typing(move |list, text| {
+        // The page may close while the field is empty, which must not leave a row without a text.
+        let text = if text.trim().is_empty() { fallback.to_string() } else { text };
+        list.items[id].text.set(text);
+    });
     let field = use_node_ref();
     use_effect_with(field.clone(), focus);
 
-    let pencil = props.pencil.clone();
-    let onkeydown = move |event: KeyboardEvent| {
-        if matches!(event.key().as_str(), "Enter" | "Escape") && !event.is_composing() {
-            // Otherwise the same Enter would press the button.
-            event.prevent_default();
-            focus(&pencil);
+    // A text that a friend has written since the user's last key stays.
+    let has_own_text = draft.as_deref() == Some(props.text.as_str());
+    let cancelling_room = room.clone();
+    let cancel = move |field: HtmlInputElement| {
+        field.set_value(&original);
+        let restore = |list: &mut Shopping| list.items[id].text.set(original.to_string());
+        if has_own_text && let Err(error) = cancelling_room.amend(restore) {
+            cancelling_room.report(error);
         }
     };
-    let onblur = props.on_end.reform(move |_| {
-        let is_blank = room.read(|list| list.items[id].text.get().trim().is_empty());
+    let pencil = props.pencil.clone();
+    let onkeydown = move |event: KeyboardEvent| {
+        if event.is_composing() {
+            return;
+        }
+        match event.key().as_str() {
+            // Otherwise the same Enter would press the button.
+            "Enter" => event.prevent_default(),
+            "Escape" => cancel(event.target_unchecked_into()),
+            _ => return,
+        }
+        focus(&pencil);
+    };
+    let onblur = props.on_end.reform(move |event: FocusEvent| {
+        let text = event.target_unchecked_into::<HtmlInputElement>().value();
+        let is_blank = text.trim().is_empty();
         if is_blank && let Err(error) = room.amend(|list| list.items.remove(id)) {
             room.report(error);
         }
     });
+    let value = draft.unwrap_or_else(|| props.text.to_string());
     html! {
         <input
-            ref={field} class="correction" aria-label="Text of the item" value={&props.text}
+            ref={field} class="correction" aria-label="Text of the item" {value}
             autocomplete="off" enterkeyhint="done" {onfocus} {oninput} {onkeydown} {onblur}
         />
     }

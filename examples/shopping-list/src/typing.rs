@@ -6,21 +6,36 @@ use yew::prelude::*;
 
 use crate::Shopping;
 
-/// The `onfocus` and `oninput` of a field whose text `write` puts into the list. One undo takes back
-/// all that was typed since the field got the focus.
+/// The state and the listeners of a field.
+pub(crate) struct Typing {
+    /// What the user has typed since the field got the focus. The field shows this instead of the
+    /// shared text, because the letters of two people who type at once would otherwise be mixed.
+    pub(crate) draft: Option<String>,
+    pub(crate) onfocus: Callback<FocusEvent>,
+    pub(crate) oninput: Callback<InputEvent>,
+    pub(crate) onblur: Callback<FocusEvent>,
+}
+
+/// A field whose text `write` puts into the list. One undo takes back all that was typed since the
+/// field got the focus.
 #[hook]
-pub(crate) fn use_typing<F>(write: F) -> (Callback<FocusEvent>, Callback<InputEvent>)
+pub(crate) fn use_typing<F>(write: F) -> Typing
 where
     F: Fn(&mut Shopping, String) + 'static,
 {
     let room = use_room::<Shopping>();
+    let draft = use_state_eq(|| None);
     // An edit begins a step even if it changes nothing, and each amendment joins that step.
-    let begin_step = room.edit_callback(|_, _| ());
-    let amend = Callback::from(move |event: InputEvent| {
+    let onfocus = room.edit_callback(|_, _| ());
+    let set_draft = draft.setter();
+    let oninput = Callback::from(move |event: InputEvent| {
         let text = event.target_unchecked_into::<HtmlInputElement>().value();
+        set_draft.set(Some(text.clone()));
         if let Err(error) = room.amend(|list| write(list, text)) {
             room.report(error);
         }
     });
-    (begin_step, amend)
+    let set_draft = draft.setter();
+    let onblur = Callback::from(move |_| set_draft.set(None));
+    Typing { draft: (*draft).clone(), onfocus, oninput, onblur }
 }
