@@ -9,7 +9,10 @@ use super::pasted::Pasted;
 /// `maxlength`, which would cut a pasted link, and would count an emoji twice.
 pub(crate) fn shortened_name(text: &str) -> Option<String> {
     let text = text.trim();
-    if text.chars().count() <= NAME_CHARS || Pasted::in_place_of_name(text).is_some() {
+    // A link that is typed letter by letter is no valid link until it is complete.
+    let is_start_of_link = text.contains("://") || text.contains("/#");
+    let is_link = is_start_of_link || Pasted::in_place_of_name(text).is_some();
+    if text.chars().count() <= NAME_CHARS || is_link {
         return None;
     }
     let name = Name::clean(text).ok()?.to_string();
@@ -39,6 +42,17 @@ mod tests {
             "seesaw.example/#0123456789abcdefghjkmnpq",
         ] {
             assert_eq!(shortened_name(text), None, "{text}");
+        }
+    }
+
+    #[test]
+    fn a_link_loses_no_letter_while_it_is_typed() {
+        for site in ["http://127.0.0.1:40099", "https://games.seesaw.example", "seesaw.example"] {
+            let link = [site, "/#0123456789abcdefghjkmnpq"].concat();
+            for length in 1..=link.len() {
+                let typed = &link[..length];
+                assert_eq!(shortened_name(typed), None, "{typed}");
+            }
         }
     }
 }
