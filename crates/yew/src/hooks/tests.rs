@@ -172,7 +172,11 @@ impl Mounted<Shopping> {
     }
 }
 
+/// Waits until the components show all that has happened so far.
 async fn next_frame() {
+    // After a slow rendering, Yew yields to the browser before it runs the effects. An effect may change the room, and
+    // the page must request its frame for that before this function does.
+    yew::scheduler::flush().await;
     let frame = Promise::new(&mut |resolve, _| {
         web::window().request_animation_frame(&resolve).unwrap();
     });
