@@ -43,7 +43,7 @@ pub enum RoundKind {
     Plain,
     /// The leader of the match starts late.
     LeaderLate,
-    /// The last round: the leader starts late, the pot is double, and there is a [twist](crate::twist).
+    /// The last round: the leader starts late, the pot is double, and there is a [twist].
     Final,
 }
 

@@ -1,4 +1,4 @@
-//! Carries out the [plan](super::plan) for one store, and records what the store answers.
+//! Carries out the [plan] for one store, and records what the store answers.
 //!
 //! The client's invariant: all of the page's state is in the pieces of its index, in the request under way, or unsent.
 //! So the content of a piece that has left the store becomes unsent again, unless other pieces include it. This refills
