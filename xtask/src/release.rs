@@ -32,8 +32,8 @@ use xtask_play::{
 
 use crate::example::Project;
 
-/// The commit of version 0.1.16.
-const COMMIT: &str = "b3d7459a791b3f224eb4b5cece4d6e880600a2af";
+/// The commit of version 0.1.17.
+const COMMIT: &str = "43d6183c924679f62de96ef1dd2206255289d77c";
 
 /// The changelog's steps for users of the library, applied to the release's examples and documents.
 const UPGRADE: &str = "xtask/upgrade.patch";

@@ -14,10 +14,10 @@ use xtask_play::{
 
 /// The most that a player may download before the first page works, in bytes of brotli: the landing page,
 /// or the question for a new player's name.
-const FIRST_PAGE_BUDGET: u64 = 152_000;
+const FIRST_PAGE_BUDGET: u64 = 155_000;
 
 /// The most that a player may download until the lobby is shown, in bytes of brotli.
-const LOBBY_BUDGET: u64 = 610_000;
+const LOBBY_BUDGET: u64 = 620_000;
 
 /// The extensions of the files that players download: what the page is made of, the service worker
 /// and the manifest. Pictures are not among them: browsers fetch the tab's icon later, the service

@@ -5,7 +5,7 @@ use core::time::Duration;
 
 /// The version of the peer protocol. A peer of another version is refused, and its page shows the reason. Raise it
 /// whenever pages of the last release could misread a message, or come to another result.
-pub const PROTOCOL_VERSION: u32 = 17;
+pub const PROTOCOL_VERSION: u32 = 18;
 
 /// The largest message on a data channel, in bytes. 16 KiB is the size that every browser accepts
 /// in one piece (RFC 8831 section 6.6 and practice). The link to the sender of a larger message is

@@ -82,7 +82,7 @@ fn golden() -> Vec<(Message, String)> {
         (
             Message::Hello(hello()),
             format!(
-                "0011 0000000000000abc 6af5e5ff {key} {nonce} 03 {signed} {profile} 0102{P}03{signed} 01"
+                "0012 0000000000000abc 6af5e5ff {key} {nonce} 03 {signed} {profile} 0102{P}03{signed} 01"
             ),
         ),
         (Message::Refused(Refusal::Version { ours: 1 }), "010001".into()),
