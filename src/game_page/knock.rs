@@ -15,7 +15,7 @@ use crate::browser::{address, clock, online, random};
 use crate::driver::ReceptionDriver;
 use crate::pages::{Door, KnockingProps};
 use crate::storage::admission::{self, Admitted};
-use crate::storage::last_game;
+use crate::storage::{identity, last_game};
 use crate::text::{self, Failure, Remedy};
 use crate::view_model::Page;
 
@@ -157,7 +157,8 @@ fn knock(ctx: &Context<KnockPage>) -> ReceptionDriver<Knocker> {
         }
         KnockTarget::AfterRemoval(invitation) => {
             log::info!("a player of this browser was removed: asking the host to admit a new one");
-            Knocker::after_removal(clock::now(), invitation, name, random::secret())
+            let removed = identity::removed_name(invitation.room).unwrap_or_else(|| name.clone());
+            Knocker::after_removal(clock::now(), invitation, name, removed, random::secret())
         }
     };
     ReceptionDriver::start(knocker, ctx.link().callback(|()| Msg::EventQueued))

@@ -46,9 +46,12 @@ pub(super) fn confirm(
 
 /// Asks the host whether to let somebody in.
 pub(super) fn admit(words: &Words, knock: &Knock, on_answer: &Callback<bool>) -> Html {
-    let template =
-        if knock.is_after_removal { words.knocks_after_removal() } else { words.knocks() };
-    let mut prompt = text::fill(template, &[&knock.name]);
+    let name = &knock.name;
+    let mut prompt = match &knock.removed {
+        None => text::fill(words.knocks(), &[name]),
+        Some(removed) if removed == name => text::fill(words.knocks_after_removal(), &[name]),
+        Some(removed) => text::fill(words.knocks_under_another_name(), &[name, removed]),
+    };
     if knock.others_waiting > 0 {
         prompt += &format!(" (+{})", knock.others_waiting);
     }

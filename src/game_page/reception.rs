@@ -27,8 +27,8 @@ pub(super) struct Knock {
     /// Identifies the knock in [`Msg::Answer`].
     pub(super) number: u32,
     pub(super) name: String,
-    /// Whether the person's browser had a player who was removed from this game.
-    pub(super) is_after_removal: bool,
+    /// The name of a player of the person's browser who was removed from this game.
+    pub(super) removed: Option<String>,
     /// The number of further people waiting.
     pub(super) others_waiting: usize,
 }
@@ -195,7 +195,7 @@ impl Reception {
         Some(Knock {
             number,
             name: text::isolated(name),
-            is_after_removal: keeper.is_after_removal(number),
+            removed: keeper.removed_name(number).map(text::isolated),
             others_waiting: pending_knocks.count(),
         })
     }

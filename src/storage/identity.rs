@@ -2,6 +2,7 @@
 
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::join_code::JoinCode;
+use seesaw_protocol::name::Name;
 use seesaw_yew::shell::identity as library;
 pub(crate) use seesaw_yew::shell::identity::*;
 
@@ -29,6 +30,12 @@ pub(crate) fn is_removed(player: &Identity) -> bool {
 /// Whether this browser knows that one of its players was removed from a game.
 pub(crate) fn knows_of_removal(game: RoomId) -> bool {
     library::all_parked(game).any(|player| is_removed(&player.identity))
+}
+
+/// The name of this browser's player who was removed from a game last.
+pub(crate) fn removed_name(game: RoomId) -> Option<Name> {
+    let removed = library::all_parked(game).find(|player| is_removed(&player.identity))?;
+    Some(removed.identity.profile.name)
 }
 
 /// Stores the join code of this tab's game, so that a host keeps it over a reload.

@@ -232,6 +232,8 @@ catalogue_with_groups! {
         knocks: "{0} wants to join",
         /// The same from a browser whose player was removed.
         knocks_after_removal: "{0} was removed and wants to join again",
+        /// The same if the removed player had another name, which is 1.
+        knocks_under_another_name: "{0} was removed as {1} and wants to join again",
         let_in: "Let in",
         not_now: "Not now",
         who_may_join: "Who may join",

@@ -159,8 +159,8 @@ pub enum Call {
         key: [u8; 32],
         /// The name that the host sees.
         name: Name,
-        /// Whether the caller's browser knows that a host has removed its player from this room.
-        is_after_removal: bool,
+        /// The name of a player of the caller's browser whom a host has removed from this room.
+        removed: Option<Name>,
     },
     /// A player asks whether the code is that of its own room.
     Which,
@@ -191,9 +191,11 @@ impl Call {
     #[must_use]
     pub fn encode(&self) -> String {
         match self {
-            Self::Knock { key, name, is_after_removal } => {
-                let verb = if *is_after_removal { "again" } else { "knock" };
-                format!("{verb} {} {}", to_hex(key), name.as_str())
+            Self::Knock { key, name, removed: None } => {
+                format!("knock {} {}", to_hex(key), name.as_str())
+            }
+            Self::Knock { key, name, removed: Some(removed) } => {
+                format!("again {} {}\n{}", to_hex(key), name.as_str(), removed.as_str())
             }
             Self::Which => "which".into(),
         }
@@ -202,12 +204,17 @@ impl Call {
     /// Parses a call; `None` if the text is not a valid call.
     #[must_use]
     pub fn decode(text: &str) -> Option<Self> {
+        let read_name = |text: &str| Name::try_from(String::from(text)).ok();
         match words(text) {
-            [verb @ ("knock" | "again"), key, name] => Some(Self::Knock {
-                key: array(key)?,
-                name: String::from(name).try_into().ok()?,
-                is_after_removal: verb == "again",
-            }),
+            ["knock", key, name] => {
+                Some(Self::Knock { key: array(key)?, name: read_name(name)?, removed: None })
+            }
+            ["again", key, names] => {
+                // A page of an earlier version sends one name. It must get far enough to be told about the version.
+                let (name, removed) = names.split_once('\n').unwrap_or((names, names));
+                let removed = Some(read_name(removed)?);
+                Some(Self::Knock { key: array(key)?, name: read_name(name)?, removed })
+            }
             ["which", "", ""] => Some(Self::Which),
             _ => None,
         }
@@ -334,12 +341,12 @@ mod tests {
 
     #[test]
     fn messages_survive_their_text_and_no_cut_one_is_misread() {
-        let knock = |is_after_removal| Call::Knock {
+        let knock = |removed| Call::Knock {
             key: [0xa7; 32],
             name: Name::clean("Ana María").unwrap(),
-            is_after_removal,
+            removed,
         };
-        for call in [knock(false), knock(true), Call::Which] {
+        for call in [knock(None), knock(Name::clean("Ben B").ok()), Call::Which] {
             assert_eq!(Call::decode(&call.encode()), Some(call));
         }
         let invitation = Reply::Link { key: [1; 32], record: vec![0, 255, 16] };

@@ -61,7 +61,8 @@ struct Knock {
     caller: String,
     key: [u8; 32],
     name: Name,
-    is_after_removal: bool,
+    /// The name of the removed player, if the caller's browser had one in this game.
+    removed: Option<Name>,
     heard_at: Instant,
     /// [`Reply::Wait`] until it is decided.
     reply: Reply,
@@ -139,10 +140,11 @@ impl Keeper {
         waiting.map(|knock| (knock.number, &knock.name))
     }
 
-    /// Whether the waiting knock `number` comes from a browser whose player was removed from this game.
+    /// The name of the removed player, if the knock `number` comes from a browser whose player was removed from this
+    /// game.
     #[must_use]
-    pub fn is_after_removal(&self, number: u32) -> bool {
-        self.knocks.iter().any(|knock| knock.number == number && knock.is_after_removal)
+    pub fn removed_name(&self, number: u32) -> Option<&Name> {
+        self.knocks.iter().find(|knock| knock.number == number)?.removed.as_ref()
     }
 
     /// Sets how waiting knocks and future ones are answered.
@@ -188,7 +190,7 @@ impl Keeper {
         match self.admission {
             Admission::Closed => Some(false),
             // Only a host can take back what a host has decided.
-            _ if knock.is_after_removal => None,
+            _ if knock.removed.is_some() => None,
             Admission::Open => Some(true),
             Admission::Ask if self.decider == Decider::Nobody => Some(true),
             Admission::Ask => None,
@@ -270,8 +272,8 @@ impl Keeper {
             }
             (Kind::Offer, Some(caller)) if self.has_time_for_call(now) => {
                 match Call::decode(text_of(envelope)) {
-                    Some(Call::Knock { key, name, is_after_removal }) => {
-                        self.handle_knock(now, caller, key, name, is_after_removal);
+                    Some(Call::Knock { key, name, removed }) => {
+                        self.handle_knock(now, caller, key, name, removed);
                     }
                     Some(Call::Which) => {
                         let reply = Reply::Here(join_code::proof(self.invitation, caller));
@@ -298,7 +300,7 @@ impl Keeper {
         caller: &str,
         key: [u8; 32],
         name: Name,
-        is_after_removal: bool,
+        removed: Option<Name>,
     ) {
         if let Some(knock) = self.knocks.iter_mut().find(|knock| knock.caller == caller) {
             knock.heard_at = now;
@@ -311,7 +313,7 @@ impl Keeper {
                 caller: caller.into(),
                 key,
                 name,
-                is_after_removal,
+                removed,
                 heard_at: now,
                 reply: Reply::Wait,
                 is_approved_by_host: false,

@@ -64,6 +64,8 @@ enum Errand {
 pub struct Knocker {
     code: JoinCode,
     name: Name,
+    /// The name of the removed player, for [`Errand::AfterRemoval`].
+    removed: Option<Name>,
     secret: Secret,
     pair: KeyPair,
     errand: Errand,
@@ -96,21 +98,35 @@ impl Knocker {
         former: Option<Invitation>,
         secret: Secret,
     ) -> Self {
-        Self::start(now, code, name, Errand::Typed { former }, secret)
+        Self::start(now, code, name, None, Errand::Typed { former }, secret)
     }
 
-    /// Knocks for a new player at a game from which this browser's player was removed. Such a knock is never admitted
-    /// automatically.
+    /// Knocks under `name` at a game from which this browser's player `removed` was removed. Such a knock is never
+    /// admitted automatically.
     #[must_use]
-    pub fn after_removal(now: Instant, invitation: Invitation, name: Name, secret: Secret) -> Self {
+    pub fn after_removal(
+        now: Instant,
+        invitation: Invitation,
+        name: Name,
+        removed: Name,
+        secret: Secret,
+    ) -> Self {
         let errand = Errand::AfterRemoval { invitation, is_found: false };
-        Self::start(now, JoinCode::of(invitation, 0), name, errand, secret)
+        Self::start(now, JoinCode::of(invitation, 0), name, Some(removed), errand, secret)
     }
 
-    fn start(now: Instant, code: JoinCode, name: Name, errand: Errand, secret: Secret) -> Self {
+    fn start(
+        now: Instant,
+        code: JoinCode,
+        name: Name,
+        removed: Option<Name>,
+        errand: Errand,
+        secret: Secret,
+    ) -> Self {
         let mut knocker = Self {
             code,
             name,
+            removed,
             pair: KeyPair::new(&secret, LinkId(0)),
             secret,
             errand,
@@ -195,10 +211,10 @@ impl Knocker {
         let call = match self.errand {
             Errand::Typed { former: Some(former) } if has_code(former) => Call::Which,
             Errand::AfterRemoval { is_found: false, .. } => Call::Which,
-            errand => Call::Knock {
+            _ => Call::Knock {
                 key: self.pair.public(),
                 name: self.name.clone(),
-                is_after_removal: matches!(errand, Errand::AfterRemoval { .. }),
+                removed: self.removed.clone(),
             },
         };
         self.connection.send(Kind::Offer, self.code.to_peer_id(), call.encode());

@@ -329,7 +329,8 @@ fn the_host_remembers_few_knocks_and_forgets_those_who_have_gone() {
 
 fn removed_knocker(now: Instant) -> Knocker {
     let name = Name::clean("Pest").expect("the name is visible");
-    Knocker::after_removal(now, link(), name, Secret([7; 32]))
+    let removed = Name::clean("Old Pest").expect("the name is visible");
+    Knocker::after_removal(now, link(), name, removed, Secret([7; 32]))
 }
 
 #[test]
@@ -344,8 +345,13 @@ fn a_knock_after_a_removal_is_never_admitted_automatically() {
 
             host.set_admission(admission);
             host.set_decider(decider.clone());
-            let mut late_pest =
-                Knocker::after_removal(server.now(), link(), ana.clone(), Secret([8; 32]));
+            let mut late_pest = Knocker::after_removal(
+                server.now(),
+                link(),
+                ana.clone(),
+                ana.clone(),
+                Secret([8; 32]),
+            );
             server.run(10, &mut [&mut host, &mut pest, &mut late_pest]);
 
             assert_eq!(
@@ -353,7 +359,7 @@ fn a_knock_after_a_removal_is_never_admitted_automatically() {
                 [Answer::Heard; 2],
                 "{admission:?}, {decider:?}"
             );
-            assert!(host.is_after_removal(1));
+            assert_eq!(host.removed_name(1).map(Name::as_str), Some("Old Pest"));
         }
     }
 }
