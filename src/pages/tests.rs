@@ -145,6 +145,7 @@ fn snapshot(phase: Phase) -> Snapshot {
         next_in: None,
         awaits_host: false,
         deals_anew: false,
+        is_cut_short: false,
         starts_late: false,
         wins: vec![],
         admission: None,

@@ -77,6 +77,9 @@ pub struct Snapshot {
     pub wins: Vec<(PlayerId, u8)>,
     /// On the podium, whether another match with the same settings would move a player to the other team.
     pub deals_anew: bool,
+    /// On the podium, whether a host has ended the match before its last round had a result. [`Self::result`] can't
+    /// tell, because it lacks the rounds whose counts have not reached this page yet.
+    pub is_cut_short: bool,
     /// Which newcomers get in; `None` until a host has chosen.
     pub admission: Option<Admission>,
     /// The teams, in the order of [`Team::ALL`]; `None` in a match without teams. They are those of

@@ -175,6 +175,11 @@ impl StageRecord {
         self.is_over(round) && !is_broken_off
     }
 
+    /// Whether this is the podium of a match that a host has ended before its last round had a result.
+    pub(crate) fn is_cut_short(&self) -> bool {
+        matches!(self.stage, Stage::Podium { last } if last < self.settings.rounds())
+    }
+
     /// The rounds of the match that [have a result](Self::has_result), in order.
     pub(crate) fn rounds_with_result(&self) -> impl Iterator<Item = RoundId> {
         let rounds = (1..=self.round.round_no).map(|round_no| RoundId { round_no, ..self.round });

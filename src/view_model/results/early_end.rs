@@ -4,25 +4,27 @@ use game::{Control, Phase, Snapshot};
 
 use crate::view_model::shared::page::Page;
 
-/// Whether two snapshots in a row show that the host has ended the match early. A page that has missed the rest of a
-/// match can't tell how the match ended, and claims nothing.
+/// Whether two snapshots in a row show that the present host has ended the match early. A page that can't tell claims
+/// nothing.
 pub(crate) fn was_ended_early(before: &Snapshot, after: &Snapshot) -> bool {
     let was_running = Page::of(before).section() == Page::Playing
         || matches!(before.phase, Phase::Result { last: false, .. });
-    let rounds = after.settings.rounds();
-    was_running
-        && match after.phase {
-            Phase::Podium { .. } => {
-                after.match_no == before.match_no
-                    && after.result.rounds.iter().all(|round| round.id.round_no < rounds)
-            }
-            Phase::Lobby => {
-                after.match_no.checked_sub(1) == Some(before.match_no)
-                    && is_first_round(before)
-                    && after.wins == before.wins
-            }
-            _ => false,
+    // After a change of host, the page does not know which of the two has ended the match.
+    if !was_running || after.host != before.host {
+        return false;
+    }
+    match after.phase {
+        Phase::Podium { .. } => after.match_no == before.match_no && after.is_cut_short,
+        Phase::Lobby => {
+            // A page that is cut off in a round stays at its tally, while the others may play the match to its end.
+            let may_have_missed_rounds = matches!(before.phase, Phase::Tally { .. });
+            after.match_no.checked_sub(1) == Some(before.match_no)
+                && is_first_round(before)
+                && !may_have_missed_rounds
+                && after.wins == before.wins
         }
+        _ => false,
+    }
 }
 
 /// Whether a control ends the match in its first round. The podium would be empty, so the host calls the lobby instead.
@@ -51,13 +53,17 @@ mod tests {
         Snapshot { phase, round, ..podium_after(players, &rounds) }
     }
 
+    fn cut_short(round: u8, results: u8) -> Snapshot {
+        Snapshot { is_cut_short: true, ..at(PODIUM, round, results) }
+    }
+
     #[test]
     fn a_match_that_is_ended_in_any_round_or_between_two_has_ended_early() {
         let lobby = Snapshot { match_no: 2, ..at(Phase::Lobby, 0, 0) };
         let result = Phase::Result { winners: Vec::new(), last: false };
         assert!(was_ended_early(&at(PLAYING, 1, 0), &lobby));
-        assert!(was_ended_early(&at(PLAYING, 3, 2), &at(PODIUM, 3, 2)));
-        assert!(was_ended_early(&at(result, 2, 2), &at(PODIUM, 2, 2)));
+        assert!(was_ended_early(&at(PLAYING, 3, 2), &cut_short(3, 2)));
+        assert!(was_ended_early(&at(result, 2, 2), &cut_short(2, 2)));
     }
 
     #[test]
@@ -66,6 +72,30 @@ mod tests {
         let lobby = Snapshot { match_no: 2, wins: vec![(playing.me, 1)], ..at(Phase::Lobby, 0, 0) };
         assert!(!was_ended_early(&playing, &at(PODIUM, 3, 3)));
         assert!(!was_ended_early(&playing, &lobby));
+    }
+
+    #[test]
+    fn a_guest_who_gets_the_podium_before_the_counts_of_missed_rounds_blames_nobody() {
+        for last_seen in 1..=3 {
+            for results in 0..=3 {
+                let podium = at(PODIUM, 3, results);
+                assert!(!was_ended_early(&at(PLAYING, last_seen, last_seen - 1), &podium));
+            }
+        }
+    }
+
+    #[test]
+    fn a_guest_who_has_missed_a_match_without_a_winner_blames_nobody() {
+        let cut_off = at(Phase::Tally { waiting_for: Vec::new() }, 1, 0);
+        let lobby = Snapshot { match_no: 2, ..at(Phase::Lobby, 0, 0) };
+        assert!(!was_ended_early(&cut_off, &lobby));
+    }
+
+    #[test]
+    fn a_guest_who_has_missed_a_change_of_host_does_not_blame_the_new_host() {
+        let podium = cut_short(2, 2);
+        let podium = Snapshot { host: Some(podium.players[1].id), ..podium };
+        assert!(!was_ended_early(&at(PLAYING, 1, 0), &podium));
     }
 
     #[test]

@@ -217,6 +217,7 @@ pub(crate) mod tests {
             next_in: None,
             awaits_host: false,
             deals_anew: false,
+            is_cut_short: false,
             starts_late: false,
             wins: Vec::new(),
             admission: None,

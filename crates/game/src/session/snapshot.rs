@@ -62,6 +62,7 @@ impl View<'_> {
             wins: record.map(|record| stages::wins(record, &result)).unwrap_or_default(),
             deals_anew: record
                 .is_some_and(|record| stages::deals_anew(self.state(), self.presence(), record)),
+            is_cut_short: record.is_some_and(StageRecord::is_cut_short),
             admission: record.and_then(|record| record.admission),
             teams: round.and_then(|round| team_snapshots(&phase, &round, &result, &teams)),
             players,

@@ -222,3 +222,21 @@ fn a_player_may_have_reloaded_only_so_often_since_its_own_last_count() {
         assert_eq!(script.is_open(link), is_let_in);
     }
 }
+
+#[test]
+fn only_a_match_that_is_ended_before_its_last_result_is_cut_short() {
+    for (rounds, has_result, is_cut_short) in [(1, false, true), (1, true, false), (2, true, true)]
+    {
+        let mut script = Script::host(2);
+        script.control(Control::Settings(Settings::default().with_rounds(rounds)));
+        let mut script = script.in_round();
+        if has_result {
+            script.pass(script.snapshot().round_length() + limits::TALLY);
+        }
+        assert!(!script.snapshot().is_cut_short);
+
+        script.control(Control::EndMatch);
+
+        assert_eq!(script.snapshot().is_cut_short, is_cut_short, "{rounds}, {has_result}");
+    }
+}
