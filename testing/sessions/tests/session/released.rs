@@ -163,3 +163,32 @@ fn a_podium_with_twisted_rounds_stays_final_and_only_teams_keep_their_pots() {
         assert_eq!(clients.session(ben).caveats().corrected, [], "{game}");
     }
 }
+
+/// The pages were closed at the final result of the second round. Ana has started it 2 seconds late, and has made all
+/// her presses in its third second.
+#[test]
+fn a_party_match_with_a_late_start_keeps_its_points() {
+    let clients = reopen("18-party-second-result");
+
+    for client in [ANA, BEN] {
+        assert_eq!(scores(&clients, client), [[20, 19], [4, 8]]);
+        assert_eq!(points(&clients, client), [30, 21]);
+        assert!(!clients.session(client).is_result_provisional());
+        assert_eq!(clients.session(client).caveats().corrected, []);
+    }
+}
+
+/// Both rounds lasted 10 seconds, and had a beat 61 ms before their end. Ana has hit that beat, and Ben was too late for
+/// it. Ana has started the final late.
+#[test]
+fn a_match_with_a_beat_in_the_last_moment_of_its_rounds_keeps_its_points() {
+    let clients = reopen("18-party-beat-podium");
+
+    for client in [ANA, BEN] {
+        assert_eq!(clients.snapshot(client).phase, Phase::Podium { winners: vec![player(BEN)] });
+        assert_eq!(scores(&clients, client), [[14, 13], [11, 13]]);
+        assert_eq!(points(&clients, client), [36, 45]);
+        assert!(!clients.session(client).is_result_provisional());
+        assert_eq!(clients.session(client).caveats().corrected, []);
+    }
+}
