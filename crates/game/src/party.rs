@@ -51,7 +51,7 @@ impl RoundKind {
     /// The kind of a round, by its number from 1. Of the rounds before the final, the first half is plain.
     #[must_use]
     pub const fn of(settings: Settings, round_no: u8) -> Self {
-        if settings.party() && round_no == settings.rounds() {
+        if settings.is_final(round_no) {
             Self::Final
         } else if settings.party() && round_no > settings.rounds() / 2 {
             Self::LeaderLate
@@ -85,8 +85,7 @@ pub fn late_start(settings: Settings, round_no: u8, rule: Option<Rule>) -> Durat
 /// low, which would make the round count less than a plain one. Between teams the pot decides nothing.
 #[must_use]
 pub fn takes_largest_pot(settings: Settings, round_no: u8) -> bool {
-    let is_final = RoundKind::of(settings, round_no) == RoundKind::Final;
-    is_final || (twist::is_twisted(settings, round_no) && !settings.teams())
+    settings.is_final(round_no) || (twist::is_twisted(settings, round_no) && !settings.teams())
 }
 
 /// The points that a round is played for. `balanced` is its global balanced count, and `largest` the largest pot of

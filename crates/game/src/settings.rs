@@ -197,6 +197,12 @@ impl Settings {
         self.party
     }
 
+    /// Whether a round, by its number from 1, is the final of a Party match.
+    #[must_use]
+    pub const fn is_final(self, round_no: u8) -> bool {
+        self.party && round_no == self.rounds
+    }
+
     /// Whether the last places of a large Party match get different shares, and not one point each. This is not a
     /// choice of the players: the host sets it when it calls the first round.
     #[must_use]

@@ -29,20 +29,21 @@ mod beats;
 mod dice;
 mod lights;
 mod referee;
+mod ruling;
 
 use core::time::Duration;
 
 use seesaw_protocol::id::RoomId;
 
 use crate::action::Direction;
-use crate::party::RoundKind;
 use crate::settings::{Settings, Twist};
 use crate::stage::RoundId;
 pub use arrows::{Arrows, Turn};
 pub use beats::{Beat, Beats};
 use dice::Dice;
 pub use lights::{Light, Lights, Stop};
-pub use referee::{Foul, Press, Referee};
+pub use referee::Referee;
+pub use ruling::{Foul, Press};
 
 /// The time that a player gets to react to a signal. A player who watches the signal needs at most 400 ms.
 pub const GRACE: Duration = Duration::from_millis(450);
@@ -109,9 +110,7 @@ fn twist_of(settings: Settings, round_no: u8, mix: [Twist; 3]) -> Option<Twist> 
             let twisted_before = rounds_before.checked_sub(plain_rounds)?;
             Some(mix[usize::from(twisted_before) % mix.len()])
         }
-        Some(Twist::Blind) | None => {
-            (RoundKind::of(settings, round_no) == RoundKind::Final).then_some(Twist::Light)
-        }
+        Some(Twist::Blind) | None => settings.is_final(round_no).then_some(Twist::Light),
     }
 }
 

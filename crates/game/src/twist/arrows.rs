@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use super::dice::Dice;
-use super::referee::{Foul, Press, Ruling};
+use super::ruling::{Foul, Press, Ruling};
 use super::{GRACE, Signal};
 use crate::action::Direction;
 

@@ -9,7 +9,7 @@ use core::time::Duration;
 use seesaw_protocol::time::Instant;
 
 use super::Signal;
-use super::referee::{Foul, Press, Ruling};
+use super::ruling::{Foul, Press, Ruling};
 
 /// The tempo at the start and at the end of a round, in beats in 1,000 seconds. It rises evenly between them.
 const TEMPO: (u64, u64) = (2_000, 3_500);

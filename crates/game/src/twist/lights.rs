@@ -4,7 +4,7 @@ use core::ops::Range;
 use core::time::Duration;
 
 use super::dice::Dice;
-use super::referee::{Foul, Press, Ruling};
+use super::ruling::{Foul, Press, Ruling};
 use super::{GRACE, Signal};
 
 /// The shortest and the longest green, in milliseconds. It varies so much that nobody can count on it.
