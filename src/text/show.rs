@@ -19,7 +19,7 @@ pub(crate) fn special(words: &Words, snapshot: &Snapshot) -> Option<(&'static st
     if let Some(twist) = snapshot.rule().map(Rule::twist) {
         return Some(of_twist(twist));
     }
-    if snapshot.round_kind() == RoundKind::LeaderLate {
+    if snapshot.round_kind() == RoundKind::Chase {
         return Some((words.chase(), words.chase_rule()));
     }
     if settings.twist() == Some(Twist::Blind) {
@@ -205,13 +205,13 @@ mod tests {
     #[test]
     fn the_late_start_of_a_short_round_is_not_rounded_up() {
         let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
-        snapshot.players[0].points = 9;
+        snapshot = view_model::tests::podium_after(snapshot, &[&[9, 4]]);
         snapshot.phase = Phase::Result { winners: Vec::new(), last: false };
         for (secs, language, expected) in [
             (5, "en", "Ana starts 1 s late"),
             (8, "en", "Ana starts 1.6 s late"),
             (9, "de", "Ana startet 1,8 s später"),
-            (60, "en", "Ana starts 2 s late"),
+            (60, "en", "Ana starts 3 s late"),
         ] {
             snapshot.settings = snapshot.settings.with_party(true).with_round_secs(secs);
             assert_eq!(late_start(words_of(language), &snapshot).unwrap(), expected);

@@ -2,7 +2,7 @@
 //! ([`Settings::party`]). Like [those](crate::rules), they are pure functions.
 //!
 //! - Every place of a round earns a [share](shares) of the pot.
-//! - The match escalates ([`RoundKind`]): after the plain rounds the leader [starts late](late_start).
+//! - The match escalates ([`RoundKind`]): after the plain rounds, the fastest player so far [starts late](late_start).
 //! - The final is played for a double [pot]. It has a [traffic light](crate::twist::Lights), unless the settings give
 //!   it another twist.
 //!
@@ -16,7 +16,7 @@
 //!
 //! let settings = Settings::default().with_party(true);
 //! let kinds = [1, 2, 3].map(|round| RoundKind::of(settings, round));
-//! assert_eq!(kinds, [RoundKind::Plain, RoundKind::LeaderLate, RoundKind::Final]);
+//! assert_eq!(kinds, [RoundKind::Plain, RoundKind::Chase, RoundKind::Final]);
 //!
 //! let tallies = [20, 40, 10].map(|count| Tally { positive: count, negative: count });
 //! assert_eq!(party::shares(&tallies, 70), [20, 40, 10]);
@@ -29,9 +29,11 @@ use crate::rules::{self, Tally};
 use crate::settings::Settings;
 use crate::twist::{self, Rule};
 
-/// How much later the leader starts: about the lead that a fast player gains in a round. In a short round it is a
-/// fifth of the round.
-const LATE_START: Duration = Duration::from_secs(2);
+/// The longest late start of a player: about the lead that a fast player gains in a round of the usual length.
+const MAX_LATE_START: Duration = Duration::from_secs(3);
+
+/// The longest late start of a team. The averages of teams differ less than the scores of players.
+const MAX_LATE_START_OF_TEAM: Duration = Duration::from_secs(2);
 
 /// From this many players on, halving would give the last places of an ordinary round the same [share](shares).
 pub const CROWD: usize = 8;
@@ -41,9 +43,9 @@ pub const CROWD: usize = 8;
 pub enum RoundKind {
     /// Everybody starts at once. All rounds of a classic match are plain.
     Plain,
-    /// The leader of the match starts late.
-    LeaderLate,
-    /// The last round: the leader starts late, the pot is double, and there is a [twist].
+    /// The fastest player so far, or the leading team, starts late.
+    Chase,
+    /// The last round. It has the late start of a chase, a double pot and a [twist].
     Final,
 }
 
@@ -54,7 +56,7 @@ impl RoundKind {
         if settings.is_final(round_no) {
             Self::Final
         } else if settings.party() && round_no > settings.rounds() / 2 {
-            Self::LeaderLate
+            Self::Chase
         } else {
             Self::Plain
         }
@@ -64,19 +66,21 @@ impl RoundKind {
     #[must_use]
     pub const fn weight(self) -> u64 {
         match self {
-            Self::Plain | Self::LeaderLate => 1,
+            Self::Plain | Self::Chase => 1,
             Self::Final => 2,
         }
     }
 }
 
-/// How much later than the others the leader of the match starts a round with this `rule`. Zero if all start at once.
+/// How long the late start of a round with this `rule` is. Zero if all start at once.
+/// [`MatchResult::starts_late`](crate::result::MatchResult::starts_late) says who waits.
 #[must_use]
 pub fn late_start(settings: Settings, round_no: u8, rule: Option<Rule>) -> Duration {
     if RoundKind::of(settings, round_no) == RoundKind::Plain {
         return Duration::ZERO;
     }
-    let delay = LATE_START.min(settings.round_length() / 5);
+    let longest = if settings.teams() { MAX_LATE_START_OF_TEAM } else { MAX_LATE_START };
+    let delay = longest.min(settings.round_length() / 5);
     // Under the arrow, nearly all of the delay comes out of one side's time, and a score takes both sides.
     if matches!(rule, Some(Rule::Arrow(_))) { delay / 2 } else { delay }
 }
@@ -184,29 +188,37 @@ mod tests {
 
     #[test]
     fn a_match_of_any_length_escalates_to_a_final() {
-        use RoundKind::{Final as F, LeaderLate as L, Plain as P};
+        use RoundKind::{Chase as C, Final as F, Plain as P};
         let kinds = |settings: Settings| {
             (1..=settings.rounds()).map(|round| RoundKind::of(settings, round)).collect::<Vec<_>>()
         };
         assert_eq!(kinds(party(1)), [F]);
         assert_eq!(kinds(party(2)), [P, F]);
-        assert_eq!(kinds(party(4)), [P, P, L, F]);
-        assert_eq!(kinds(party(9)), [P, P, P, P, L, L, L, L, F]);
+        assert_eq!(kinds(party(4)), [P, P, C, F]);
+        assert_eq!(kinds(party(9)), [P, P, P, P, C, C, C, C, F]);
         assert_eq!(kinds(Settings::default()), [P, P, P]);
     }
 
     #[test]
-    fn the_leader_starts_two_seconds_late_and_less_in_a_short_round() {
-        assert_eq!(late_starts_ms(party(3)), [0, 2_000, 2_000]);
+    fn a_late_start_is_a_fifth_of_the_round_and_at_most_three_seconds() {
+        assert_eq!(late_starts_ms(party(3)), [0, 3_000, 3_000]);
         assert_eq!(late_starts_ms(party(3).with_round_secs(5)), [0, 1_000, 1_000]);
+        assert_eq!(late_starts_ms(party(3).with_round_secs(60)), [0, 3_000, 3_000]);
         assert_eq!(late_starts_ms(Settings::default()), [0; 3]);
+    }
+
+    #[test]
+    fn a_team_starts_at_most_two_seconds_late() {
+        let teams = party(3).with_teams(true);
+        assert_eq!(late_starts_ms(teams), [0, 2_000, 2_000]);
+        assert_eq!(late_starts_ms(teams.with_round_secs(5)), [0, 1_000, 1_000]);
     }
 
     #[test]
     fn only_the_arrow_halves_the_late_start() {
         let with = |twist| late_starts_ms(party(3).with_twist(Some(twist)));
-        assert_eq!(with(Twist::Arrow), [0, 1_000, 1_000]);
-        assert_eq!(with(Twist::Beat), [0, 2_000, 2_000]);
+        assert_eq!(with(Twist::Arrow), [0, 1_500, 1_500]);
+        assert_eq!(with(Twist::Beat), [0, 3_000, 3_000]);
     }
 
     #[test]

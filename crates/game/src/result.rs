@@ -131,6 +131,26 @@ impl MatchResult {
         })
     }
 
+    /// Whether `player` waits in a round with a [late start](crate::party::late_start) that follows these rounds.
+    /// `players` are those of that round, and may repeat.
+    ///
+    /// The player with the highest total score waits, and between teams the team that leads. On a tie nobody waits.
+    /// Points play no part: to hold back a slower player who leads would hand the match to the fastest.
+    #[must_use]
+    pub fn starts_late(
+        &self,
+        player: PlayerId,
+        players: impl IntoIterator<Item = PlayerId>,
+    ) -> bool {
+        if let Some(teams) = self.teams {
+            let is_tied = teams.iter().all(|team| team.has_won);
+            return !is_tied && self.winners.contains(&player);
+        }
+        let total_score = self.standing(player).balanced;
+        let mut others = players.into_iter().filter(|&other| other != player);
+        total_score > 0 && others.all(|other| self.standing(other).balanced < total_score)
+    }
+
     /// The teams' scores per head; zero in a match without teams.
     #[must_use]
     pub fn per_head(&self) -> [u64; 2] {

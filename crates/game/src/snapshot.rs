@@ -69,8 +69,8 @@ pub struct Snapshot {
     pub next_in: Option<Duration>,
     /// Whether a result waits for a decision of the host, who has the menu or a question open.
     pub awaits_host: bool,
-    /// Whether this player's presses do not count yet, or will not when the countdown ends, because it leads
-    /// and [starts late](Self::late_start).
+    /// Whether this player's presses do not count yet, or will not when the countdown ends, because it
+    /// [starts late](Self::late_start).
     pub starts_late: bool,
     /// How many matches of the game each player has won, in descending order. On the podium this includes the finished
     /// match.

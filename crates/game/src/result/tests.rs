@@ -35,3 +35,45 @@ fn results_with_the_same_hash_have_the_same_outcomes_and_winners() {
         assert!(first_with_hash.len() < 2_000, "some results have the same hash");
     }
 }
+
+/// The result of a Party match of five rounds, after rounds in which the players from 0 on have these scores.
+fn party_after(rounds: &[&[u64]]) -> MatchResult {
+    let tally = |(id, it)| (PlayerId::from_random(id), Tally { positive: it, negative: it });
+    let round = |(round_no, scores): (u8, &&[u64])| {
+        (RoundId { match_no: 1, round_no }, (0..).zip(scores.to_vec()).map(tally).collect())
+    };
+    let settings = Settings::default().with_party(true).with_rounds(5);
+    MatchResult::new(settings, &[], (1..).zip(rounds).map(round))
+}
+
+/// Those of the next round's `players` who start late.
+fn late_starters(result: &MatchResult, players: &[u64]) -> Vec<u64> {
+    let ids = || players.iter().copied().map(PlayerId::from_random);
+    let waits = |&player: &u64| result.starts_late(PlayerId::from_random(player), ids());
+    players.iter().copied().filter(waits).collect()
+}
+
+#[test]
+fn the_highest_total_score_starts_late_and_not_a_slower_player_who_leads() {
+    let result = party_after(&[&[40, 39], &[10, 20]]);
+
+    assert_eq!(result.winners, [PlayerId::from_random(0)]);
+    assert_eq!(late_starters(&result, &[0, 1]), [1]);
+}
+
+#[test]
+fn only_the_players_of_the_round_count_for_the_late_start() {
+    let result = party_after(&[&[30, 20, 10]]);
+
+    assert_eq!(late_starters(&result, &[1, 2, 3]), [1]);
+}
+
+#[test]
+fn nobody_starts_late_after_a_tie_of_the_total_scores_or_without_a_score() {
+    let tied = party_after(&[&[40, 30, 5], &[10, 20, 5]]);
+    let scoreless = party_after(&[&[0, 9]]);
+
+    assert_eq!(tied.winners.len(), 1);
+    assert!(late_starters(&tied, &[0, 1, 2]).is_empty());
+    assert!(late_starters(&scoreless, &[0]).is_empty());
+}

@@ -184,8 +184,9 @@ impl Rounds {
         let since_start = room_time.saturating_since(span.starts_at);
         let rule = Rule::of(context.identity.room, record.settings, span.round);
         let late_start = party::late_start(record.settings, span.round.round_no, rule);
+        let earlier_rounds = context.replication.scores_for_late_start();
         let awaits_late_start = since_start < late_start
-            && stages::leads_alone(state, context.replication.scores_for_late_start(), me);
+            && earlier_rounds.starts_late(me, stages::running_players(state));
         let is_in_time = (span.starts_at..span.ends_at).contains(&room_time);
         if state.is_sealed(span.round, me) || !is_in_time || awaits_late_start {
             return None;
@@ -316,7 +317,7 @@ impl Rounds {
         Some(Event::Wrote(span.round))
     }
 
-    /// The next time at which the leader's late start ends, the twist's signal changes or this player's wait ends. The
+    /// The next time at which a late start ends, the twist's signal changes or this player's wait ends. The
     /// session wakes then, so that the page shows the change at once. `None` if no such change is left.
     fn next_rule_change(&self, span: Span, context: &Context) -> Option<RoomTime> {
         let settings = context.state().stage()?.settings;

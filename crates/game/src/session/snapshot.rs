@@ -146,11 +146,9 @@ impl View<'_> {
 
     /// The players of the running round. A player can appear more than once.
     fn running_players(&self) -> impl Iterator<Item = PlayerId> {
-        let state = self.state();
-        // After two groups have met, the roster may lack this player and those who have already finished.
+        // After two groups have met, the roster may lack this player.
         let me = self.replication.own_span().map(|_| self.me());
-        let sealed = state.stage().into_iter().flat_map(|record| state.sealed(record.round));
-        state.roster().iter().copied().chain(me).chain(sealed)
+        stages::running_players(self.state()).chain(me)
     }
 
     /// This player's presses in all rounds of the match, if it is over.
@@ -186,7 +184,7 @@ impl View<'_> {
         Some(Duration::from_secs(left.as_secs().saturating_add(partial_second)))
     }
 
-    /// Whether this player leads the match alone, and is still waiting for its late start in this round.
+    /// Whether this player is still waiting for its late start in this round.
     fn starts_late(&self, record: &StageRecord, result: &MatchResult, phase: &Phase) -> bool {
         let since_start = match *phase {
             Phase::Countdown { .. } => Duration::ZERO,
@@ -195,7 +193,7 @@ impl View<'_> {
         };
         let rule = Rule::of(self.room.identity.room, record.settings, record.round);
         since_start < party::late_start(record.settings, record.round.round_no, rule)
-            && stages::leads_alone(self.state(), result, self.me())
+            && result.starts_late(self.me(), self.running_players())
     }
 
     /// The teams of the match. In the lobby, the teams that would be dealt now.

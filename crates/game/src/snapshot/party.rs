@@ -8,12 +8,11 @@ use seesaw_protocol::profile::Participation;
 
 use super::{Phase, PlayerSnapshot, Snapshot};
 use crate::party::{self, RoundKind};
-use crate::team::Team;
 
-/// The players who start a round later than the others, because they lead the match.
+/// The players who start a round later than the others.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LateStart {
-    /// The leader, or the players of the leading team.
+    /// The fastest player so far, or the players of the leading team.
     pub players: Vec<PlayerId>,
     /// How much later they start.
     pub by: Duration,
@@ -45,7 +44,7 @@ impl Snapshot {
     }
 
     /// The players who are still waiting for their late start; at a result, those who will start late in the next
-    /// round. `None` if there are none, as when the lead is tied.
+    /// round. `None` if there are none, as after a tie.
     #[must_use]
     pub fn late_start(&self) -> Option<LateStart> {
         let (round, rule) = match self.phase {
@@ -55,10 +54,16 @@ impl Snapshot {
         };
         let by = party::late_start(self.settings, round, rule);
         let left = by.saturating_sub(self.since_start().unwrap_or_default());
-        let mut players = self.sole_leaders();
-        // Nobody sees a leader wait who has left since the round was called.
+        if left.is_zero() {
+            return None;
+        }
+
+        let in_round = self.players_of_late_start();
+        let mut players = in_round.clone();
+        players.retain(|&id| self.result.starts_late(id, in_round.iter().copied()));
+        // Nobody sees a player wait who has left since the round was called.
         players.retain(|&id| id == self.me || self.player(id).is_some_and(|it| it.connected));
-        if left.is_zero() || players.is_empty() {
+        if players.is_empty() {
             return None;
         }
         Some(LateStart { players, by, left })
@@ -85,27 +90,14 @@ impl Snapshot {
         has_opponent && others.all(is_beaten)
     }
 
-    /// The player who alone leads among those of the round, or the players of the team that does. Empty if the lead is
-    /// tied. At a result, the round is the next one.
-    fn sole_leaders(&self) -> Vec<PlayerId> {
+    /// The players of the running round, or at a result those who would play the next one.
+    fn players_of_late_start(&self) -> Vec<PlayerId> {
         let is_in_round = |player: &&PlayerSnapshot| match self.phase {
             Phase::Result { .. } => {
                 player.connected && player.participation == Participation::Player
             }
             _ => player.plays,
         };
-        let players = || self.players.iter().filter(is_in_round);
-        let players_where = |leads: &dyn Fn(&PlayerSnapshot) -> bool| -> Vec<PlayerId> {
-            players().filter(|player| leads(player)).map(|player| player.id).collect()
-        };
-        if let Some(teams) = self.teams {
-            let [left, right] = teams.map(|team| team.match_per_head);
-            let leading = if left > right { Team::Left } else { Team::Right };
-            return players_where(&|player| left != right && player.team == Some(leading));
-        }
-
-        let top_points = players().map(|player| player.points).max().unwrap_or(0);
-        let leaders = players_where(&|player| player.points == top_points && top_points > 0);
-        if leaders.len() == 1 { leaders } else { Vec::new() }
+        self.players.iter().filter(is_in_round).map(|player| player.id).collect()
     }
 }

@@ -218,7 +218,7 @@ fn before_chase() -> Clients {
 }
 
 #[test]
-fn if_the_leader_has_left_the_best_of_the_others_is_announced_and_starts_late() {
+fn if_the_fastest_has_left_the_best_of_the_others_is_announced_and_starts_late() {
     let mut clients = before_chase();
     assert_eq!(late_starters(&clients, ANA), [CLEO]);
 
@@ -236,7 +236,7 @@ fn if_the_leader_has_left_the_best_of_the_others_is_announced_and_starts_late() 
 }
 
 #[test]
-fn a_leader_who_leaves_during_the_countdown_is_no_longer_announced() {
+fn a_late_starter_who_leaves_during_the_countdown_is_no_longer_announced() {
     let mut clients = before_chase();
     clients.control(ANA, Control::Next);
 

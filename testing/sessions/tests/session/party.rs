@@ -69,12 +69,12 @@ fn a_match_escalates_and_every_place_earns_a_share() {
     let result = clients.snapshot(2);
     assert_eq!(points(&clients), [20, 10, 5]);
     assert_eq!(shares(&result), [20, 10, 5]);
-    assert_eq!(result.next_round_kind(), Some(RoundKind::LeaderLate));
-    let late = LateStart { players: vec![player(0)], by: 2 * SECOND, left: 2 * SECOND };
+    assert_eq!(result.next_round_kind(), Some(RoundKind::Chase));
+    let late = LateStart { players: vec![player(0)], by: 3 * SECOND, left: 3 * SECOND };
     assert_eq!(result.late_start(), Some(late.clone()));
 
     start(&mut clients, Control::Next);
-    clients.pass(SECOND);
+    clients.pass(2 * SECOND);
     assert_eq!(clients.snapshot(2).late_start(), Some(LateStart { left: SECOND, ..late }));
     score(&mut clients, &[9, 4, 2]);
     clients.pass(SECOND);
@@ -82,7 +82,7 @@ fn a_match_escalates_and_every_place_earns_a_share() {
     assert!(!clients.snapshot(0).starts_late);
     score(&mut clients, &[1]);
     finish(&mut clients);
-    assert_eq!(points(&clients), [21, 14, 7], "only the leader's last presses count");
+    assert_eq!(points(&clients), [21, 14, 7], "only the last presses of the fastest count");
 
     start(&mut clients, Control::Next);
     let last = clients.snapshot(0);
@@ -100,7 +100,27 @@ fn a_match_escalates_and_every_place_earns_a_share() {
 }
 
 #[test]
-fn under_the_arrow_the_leader_starts_one_second_late_and_plays_for_the_largest_pot() {
+fn a_slower_player_who_leads_is_not_held_back() {
+    let mut clients = playing(2, party(4));
+    score(&mut clients, &[20, 19]);
+    finish(&mut clients);
+    start(&mut clients, Control::Next);
+    score(&mut clients, &[2, 8]);
+    finish(&mut clients);
+    assert_eq!(points(&clients), [29, 20]);
+    assert_eq!(clients.snapshot(0).late_start().map(|late| late.players), Some(vec![player(1)]));
+
+    start(&mut clients, Control::Next);
+    score(&mut clients, &[3, 3]);
+
+    let starts_late = [0, 1].map(|client| clients.snapshot(client).starts_late);
+    let scores = [0, 1].map(|of| clients.snapshot(of).player(player(of)).map(|it| it.balanced));
+    assert_eq!(starts_late, [false, true]);
+    assert_eq!(scores, [Some(3), Some(0)]);
+}
+
+#[test]
+fn under_the_arrow_the_late_start_is_halved_and_the_largest_pot_counts() {
     let mut clients = playing(2, party(3).with_twist(Some(Twist::Arrow)));
     let press_the_arrow = |clients: &mut Clients, times| {
         let Some(Signal::Arrow(side)) = clients.snapshot(0).signal() else { panic!("no arrow") };
@@ -114,10 +134,10 @@ fn under_the_arrow_the_leader_starts_one_second_late_and_plays_for_the_largest_p
         clients.pass(rule.next_change(since_start));
     }
     finish(&mut clients);
-    assert_eq!(clients.snapshot(1).late_start().map(|late| late.by), Some(SECOND));
+    assert_eq!(clients.snapshot(1).late_start().map(|late| late.by), Some(SECOND * 3 / 2));
 
     start(&mut clients, Control::Next);
-    clients.pass(SECOND - SECOND / 100);
+    clients.pass(SECOND * 3 / 2 - SECOND / 100);
     assert_eq!(press_the_arrow(&mut clients, 1), Some(0));
     clients.pass(SECOND / 100);
     assert_eq!(press_the_arrow(&mut clients, 1), Some(1));
@@ -187,6 +207,7 @@ fn the_leading_team_starts_late_and_the_final_counts_twice() {
     start(&mut clients, Control::Next);
     let late = clients.snapshot(1).late_start().expect("a team leads");
     assert_eq!(late.players, [player(0), player(2)]);
+    assert_eq!(late.by, 2 * SECOND);
 
     score(&mut clients, &[9, 2, 9, 2]);
     finish(&mut clients);

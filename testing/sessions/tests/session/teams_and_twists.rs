@@ -132,7 +132,7 @@ fn a_newcomer_fills_the_empty_team_whichever_it_chooses() {
     assert_eq!(team, Some(Team::Right));
 }
 
-/// Clients in the second round of a Party match, in which the leader starts a second late. Client 1 has won the
+/// Clients in the second round of a Party match, in which the fastest starts a second late. Client 1 has won the
 /// first round.
 fn after_a_round(players: usize, settings: Settings) -> Clients {
     let mut clients = playing(players, settings.with_party(true));
@@ -152,7 +152,7 @@ fn balanced(clients: &Clients, of: usize) -> u64 {
 }
 
 #[test]
-fn the_others_have_a_head_start_before_the_leader() {
+fn the_others_have_a_head_start_before_the_fastest() {
     let mut clients = after_a_round(2, Settings::new(3, 5).expect("within the bounds"));
 
     for client in 0..2 {

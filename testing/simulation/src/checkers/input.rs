@@ -3,9 +3,11 @@
 
 use core::time::Duration;
 
-use game::stage::{RoundId, Stage};
+use game::result::MatchResult;
+use game::stage::{RoundId, Stage, StageRecord};
+use game::twist::{self, Rule};
 use game::{Action, Direction, GameEvent, Session, Writer};
-use game::{party, twist};
+use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::time::{Instant, RoomTime};
 use seesaw_room::Input;
 use seesaw_room::engine::Transfer;
@@ -93,8 +95,7 @@ impl BeforeInput {
 /// The round and the direction in which a press at the local time `at` must count, or `None` if it must not count.
 ///
 /// This applies the rules again, independently of the session: the time lies within the round, the player is in the
-/// roster, the player's count is not closed, and the round's twist allows the press. Only whether the player leads, and
-/// so starts late, is taken from the session.
+/// roster, the player's count is not closed, no late start holds the player back, and the round's twist allows the press.
 fn due(
     session: &Session,
     key: Direction,
@@ -123,9 +124,7 @@ fn due(
     }
 
     let since_start = room_time.saturating_since(times.start);
-    let late_start = party::late_start(record.settings, record.round.round_no, session.rule());
-    let awaits_late_start = since_start < late_start && session.snapshot(at).starts_late;
-    if awaits_late_start {
+    if since_start < late_start(record, session.rule()) && must_wait(session, record, roster) {
         return None;
     }
     if let Some(rule) = session.rule() {
@@ -146,6 +145,38 @@ fn due(
         return None;
     }
     Some((record.round, key))
+}
+
+/// The length of a round's late start. In the second half of a Party match it is a fifth of the round, and at most three
+/// seconds, or two between teams. The arrow halves it.
+fn late_start(record: &StageRecord, rule: Option<Rule>) -> Duration {
+    let settings = record.settings;
+    if !settings.party() || 2 * record.round.round_no <= settings.rounds() {
+        return Duration::ZERO;
+    }
+    let longest = Duration::from_secs(if settings.teams() { 2 } else { 3 });
+    let delay = longest.min(settings.round_length() / 5);
+    if matches!(rule, Some(Rule::Arrow(_))) { delay / 2 } else { delay }
+}
+
+/// Whether the session's player has the highest total score among the players of the round, and has it alone. Between
+/// teams, whether the player's team leads.
+fn must_wait(session: &Session, record: &StageRecord, roster: &[PlayerId]) -> bool {
+    let me = session.replica().player;
+    let state = session.state();
+    let result = MatchResult::of(state);
+    if record.settings.teams() {
+        let [left, right] = result.per_head();
+        return left != right && result.winners.contains(&me);
+    }
+
+    let total_score = |player| -> u64 {
+        let rounds = result.rounds.iter().filter_map(|round| round.player(player));
+        rounds.map(|it| it.tally.balanced()).sum()
+    };
+    let players = roster.iter().copied().chain(state.sealed(record.round));
+    let best_of_others = players.filter(|&it| it != me).map(total_score).max();
+    total_score(me) > best_of_others.unwrap_or(0)
 }
 
 /// Whether a press is above the limit: one press for each 20 ms, and 25 more. That holds for the player since the start

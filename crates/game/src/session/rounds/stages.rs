@@ -33,6 +33,13 @@ pub(crate) fn unsealed_players(state: &GameState, presence: &Presence) -> Vec<Pl
     state.roster().iter().filter(is_awaited).copied().collect()
 }
 
+/// The players of the running round. After two groups have met, the roster may lack those who have already finished. A
+/// player can appear more than once.
+pub(crate) fn running_players(state: &GameState) -> impl Iterator<Item = PlayerId> {
+    let sealed = state.stage().into_iter().flat_map(|record| state.sealed(record.round));
+    state.roster().iter().copied().chain(sealed)
+}
+
 /// The connected players who would play a round that began now. Spectators are excluded, and the list is cut off at
 /// [`PLAYERS`]. More than that can be connected if newcomers took the places of members who then came back.
 pub(crate) fn present_players(state: &GameState, presence: &Presence) -> Vec<PlayerId> {
@@ -305,18 +312,6 @@ pub(crate) fn wins(record: &StageRecord, scores: &MatchResult) -> Vec<(PlayerId,
     order::sort_by_key(&mut wins, |&(_, win_count)| Reverse(win_count));
     wins.truncate(PLAYERS);
     wins
-}
-
-/// Whether a player alone leads among the players of the running round, or its team does. `scores` are those of the
-/// rounds before.
-pub(crate) fn leads_alone(state: &GameState, scores: &MatchResult, player: PlayerId) -> bool {
-    if let Some(teams) = scores.teams {
-        let is_tied = teams.iter().all(|team| team.has_won);
-        return !is_tied && scores.winners.contains(&player);
-    }
-    let points = |player| scores.standing(player).points;
-    let mut others = state.roster().iter().filter(|&&other| other != player);
-    points(player) > 0 && others.all(|&other| points(other) < points(player))
 }
 
 /// The lobby with these settings and no deadline. `None` outside the lobby, or if the settings are unchanged.

@@ -73,16 +73,6 @@ fn the_pot_of_a_final_is_not_doubled_again_at_its_result() {
 }
 
 #[test]
-fn a_player_who_is_left_alone_without_points_does_not_start_late() {
-    let mut snapshot = party_of(2).snapshot();
-    snapshot.round = 2;
-    snapshot.players.truncate(1);
-    assert!(snapshot.late_start().is_none());
-    snapshot.players[0].points = 1;
-    assert!(snapshot.late_start().is_some());
-}
-
-#[test]
 fn the_lobby_after_a_match_of_a_crowd_has_no_graded_shares() {
     let mut script = party_of(CROWD);
     script.control(Control::EndMatch);
