@@ -101,6 +101,12 @@ pub fn pot(settings: Settings, round_no: u8, balanced: u64, largest: u64) -> u64
     pot.saturating_mul(RoundKind::of(settings, round_no).weight())
 }
 
+/// The place of each tally, from 1. Players without a press have no share, so they rank behind all others. By the
+/// classic ranks, they would be more even than a player who has pressed only one side.
+pub(crate) fn places(tallies: &[Tally]) -> Vec<u32> {
+    rules::ranks_of(tallies, |tally| (tally.presses() == 0, tally.rank_key()))
+}
+
 /// The share of the pot for each tally, in their order.
 ///
 /// Each place gets half as much as the one before it, and tied players split what their places get. Shares are

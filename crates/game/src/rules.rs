@@ -232,7 +232,7 @@ pub fn deal(players: &[(PlayerId, Option<Team>, u64)]) -> Vec<(PlayerId, Team)> 
 }
 
 /// The rank of each value: one more than the number of values with a lower key.
-fn ranks_of<T, K: Ord + Copy>(values: &[T], key: impl Fn(&T) -> K) -> Vec<u32> {
+pub(crate) fn ranks_of<T, K: Ord + Copy>(values: &[T], key: impl Fn(&T) -> K) -> Vec<u32> {
     let mut sorted: Vec<K> = values.iter().map(&key).collect();
     order::sort_by_key(&mut sorted, |&key| key);
     let better = |own: K| sorted.partition_point(|&other| other < own);
@@ -338,11 +338,9 @@ mod tests {
 
             let rows = || result.rounds[0].players.iter().zip(&result.standings);
             for (in_round, in_match) in rows() {
-                // A player without a press has no share of a Party's pot, and so fewer points.
-                let behind = rows().filter(|(other, _)| {
-                    other.place > in_round.place && other.points <= in_round.points
-                });
-                for (_, other) in behind {
+                let behind = rows().filter(|(other, _)| other.place > in_round.place);
+                for (other_in_round, other) in behind {
+                    assert!(in_round.points >= other_in_round.points, "{tallies:?}");
                     assert!(in_match.place <= other.place, "{tallies:?}");
                 }
             }

@@ -38,7 +38,7 @@ pub struct PlayerResult {
     pub team: Option<Team>,
     /// The player's presses.
     pub tally: Tally,
-    /// The place from 1, by [`rules::ranks`].
+    /// The place from 1, by [`rules::ranks`]. By the Party rules, players without a press come last.
     pub place: u32,
     /// The points that the round has brought. Between teams they decide nothing.
     pub points: u64,
@@ -60,7 +60,11 @@ impl RoundResult {
         outcome.pot = party::pot(settings, id.round_no, outcome.pot, largest_pot);
 
         let plain_tallies: Vec<Tally> = tallies.values().copied().collect();
-        let places = rules::ranks(&plain_tallies);
+        let places = if settings.party() {
+            party::places(&plain_tallies)
+        } else {
+            rules::ranks(&plain_tallies)
+        };
         let points = if settings.party() {
             party::sharing(settings)(&plain_tallies, outcome.pot)
         } else {
