@@ -18,6 +18,9 @@ const TEMPO: (u64, u64) = (2_000, 3_500);
 /// With more, it would be slow to forget a stray first press.
 const LAG_MEMORY: u32 = 6;
 
+/// No beat falls in so much of the end of a round. A press for such a beat would come too late on a device with that lag.
+const QUIET_END: Duration = Duration::from_millis(250);
+
 /// One beat of a round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Beat {
@@ -52,11 +55,11 @@ impl Beats {
 
     /// The beats of the round, in order.
     pub fn all(self) -> impl Iterator<Item = Beat> {
-        self.without_end().take_while(move |beat| beat.at < self.length)
+        self.without_end().take_while(move |beat| self.has_time_for(beat.at))
     }
 
-    /// The beat that is nearest to a time since the start of the round. After the round's end, the beats go on at their
-    /// last tempo, for another round's length. Any later time gives the last of those beats.
+    /// The beat that is nearest to a time since the start of the round. After the round's last beat, the beats go on
+    /// until twice the round's length. Any later time gives the last of those beats.
     #[must_use]
     pub fn nearest(self, since_start: Duration) -> Beat {
         // A false clock can report any time, and the search visits every beat before it.
@@ -65,11 +68,15 @@ impl Beats {
     }
 
     pub(super) fn signal_until(self, since_start: Duration) -> (Signal, Duration) {
-        let beat = self.first_where(|beat| {
-            let next_at = beat.at + beat.gap;
-            since_start < next_at || self.length <= next_at
-        });
-        (Signal::Beat(beat.number), self.length.min(beat.at + beat.gap))
+        let is_last = |beat: &Beat| !self.has_time_for(beat.at + beat.gap);
+        let beat = self.first_where(|beat| since_start < beat.at + beat.gap || is_last(beat));
+        let until = if is_last(&beat) { self.length } else { beat.at + beat.gap };
+        (Signal::Beat(beat.number), until)
+    }
+
+    /// Whether a beat at this time belongs to the round.
+    fn has_time_for(self, at: Duration) -> bool {
+        at + QUIET_END < self.length
     }
 
     fn without_end(self) -> impl Iterator<Item = Beat> {

@@ -126,6 +126,19 @@ fn a_missed_beat_costs_one_press() {
 }
 
 #[test]
+fn only_a_left_beat_is_spare() {
+    let round = Round::usual();
+    for missed in 0..41 {
+        let mut times = round.follow(0.0, 0.0, &mut fastrand::Rng::with_seed(0));
+        // A time outside of the round is no press, and leaves the sides of the others as they are.
+        times[missed] = -1.0;
+
+        let expected = if missed % 2 == 0 { FULL } else { FULL - 1 };
+        assert_eq!(round.tally(&times).balanced(), expected, "without beat {missed}");
+    }
+}
+
+#[test]
 fn leaving_out_every_sixth_or_second_beat_costs_only_those() {
     let round = Round::usual();
     for (every, expected) in [(6, 17), (2, 10)] {

@@ -58,10 +58,11 @@ fn follows_arrow(arrows: Arrows, earlier: &[Press], press: Press) -> bool {
 }
 
 /// Each beat counts once: within a fifth of a beat, after the mean lag of about six presses is taken off, and at least
-/// half a beat after the previous press. The first press always hits. An even number of beats counts at most.
+/// half a beat after the previous press. The first press always hits. The last 250 ms have no beat, and an even number
+/// of beats counts at most.
 fn keeps_beat(length: Duration, earlier: &[Press], press: Press) -> bool {
     let beats = beats(length);
-    let in_round = beats.iter().filter(|&&(at, _)| at < micros(length)).count();
+    let in_round = beats.iter().filter(|&&(at, _)| at + 250_000 < micros(length)).count();
     let mut lag = 0;
     let mut hit = Vec::new();
     let mut previous: Option<Press> = None;

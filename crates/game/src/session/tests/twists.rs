@@ -1,11 +1,13 @@
 //! The twists in a session.
 
+use core::time::Duration;
+
 use seesaw_protocol::handshake::Side;
 use seesaw_room::{Config, Opening};
 
 use super::{Play, SECOND, Script, config, hello};
 use crate::settings::{Settings, Twist};
-use crate::twist::Signal;
+use crate::twist::{Rule, Signal};
 use crate::{Action, Control, Direction, Phase, limits};
 
 /// The host of two players, in the lobby of a match with this twist.
@@ -57,6 +59,34 @@ fn the_beat_is_judged_by_time_stamps_however_late_a_slow_page_handles_them() {
     }
 
     assert_eq!(own_presses(&script), 3);
+}
+
+/// The number of beats in a round of so many seconds, and the score of a player who follows them with a constant lag.
+fn follow_beat(secs: u8, lag: Duration) -> (u64, u64) {
+    let mut script = lobby(Twist::Beat);
+    script.control(Control::Settings(script.snapshot().settings.with_round_secs(secs)));
+    let mut script = script.in_round();
+    let Some(Rule::Beat(beats)) = script.snapshot().rule() else { panic!("there is no beat") };
+    let start = script.now;
+
+    for (beat, side) in beats.all().zip([Direction::Left, Direction::Right].into_iter().cycle()) {
+        script.pass((start + beat.at + lag).saturating_since(script.now));
+        script.press(side);
+    }
+
+    let snapshot = script.snapshot();
+    (beats.all().count() as u64, snapshot.player(snapshot.me).unwrap().balanced)
+}
+
+#[test]
+fn a_lag_of_up_to_250_ms_costs_no_point_in_a_round_of_any_length() {
+    for secs in Settings::ROUND_SECS {
+        for lag_ms in [0, 100, 175, 250] {
+            let (beats, score) = follow_beat(secs, Duration::from_millis(lag_ms));
+
+            assert_eq!(score, beats / 2, "{secs} s with a lag of {lag_ms} ms");
+        }
+    }
 }
 
 /// Version 0.1.15 saved these sessions of a host in its lobby.
