@@ -29,7 +29,7 @@ pub enum Action {
 }
 
 /// One of the two keys that count.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Direction {
     /// The ← key, a decrement.
     Left,

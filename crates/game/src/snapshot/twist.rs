@@ -3,6 +3,7 @@
 use super::{Phase, Snapshot};
 use crate::party;
 use crate::result::RoundResult;
+use crate::settings::Twist;
 use crate::stage::RoundId;
 use crate::twist::{Rule, Signal};
 
@@ -11,6 +12,13 @@ impl Snapshot {
     #[must_use]
     pub fn rule(&self) -> Option<Rule> {
         Rule::of(self.invitation.room, self.settings, self.round_id())
+    }
+
+    /// The twist that decides which presses count in a round of this match, if there is one.
+    #[must_use]
+    pub fn twist_of(&self, round_no: u8) -> Option<Twist> {
+        let round = RoundId { round_no, ..self.round_id() };
+        Rule::of(self.invitation.room, self.settings, round).map(Rule::twist)
     }
 
     /// At a result, the rule of the next round, if there is one and it is twisted.
