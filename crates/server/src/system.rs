@@ -10,4 +10,5 @@ pub(crate) mod systemd;
 pub(crate) mod text_file;
 pub(crate) mod unexpanded;
 pub(crate) mod volume;
+pub(crate) mod watched_file;
 pub(crate) mod whole_file;

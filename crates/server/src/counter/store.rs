@@ -15,6 +15,7 @@ use world_counter::store::{
 };
 
 use crate::system::sandbox::{self, Access};
+use crate::system::watched_file::{Displaced, WatchedFile};
 use crate::system::whole_file;
 
 /// The maximum number of symbolic links that are followed, as on Linux.
@@ -107,10 +108,15 @@ pub(crate) fn store_paths(path: &Path) -> [PathBuf; 4] {
 }
 
 /// The files of a store. Each further file is named after the database, with a suffix.
+///
+/// Once the database or the log has lost its name, no file is opened for writing, created or deleted any more, because
+/// the names may now belong to another store. An open database still gets its checkpoint, so it needs no log afterwards.
 #[derive(Debug)]
 pub(crate) struct StoreFiles {
     database: PathBuf,
     log: PathBuf,
+    watched_database: WatchedFile,
+    watched_log: WatchedFile,
 }
 
 impl StoreFiles {
@@ -123,7 +129,24 @@ impl StoreFiles {
         let logs = [with_ending(path, ".log"), with_ending(&database, ".log")];
         let log =
             logs.into_iter().max_by_key(|log| log.metadata().and_then(|it| it.modified()).ok());
-        Self { log: log.expect("there are two"), database }
+        let log = log.expect("there are two");
+        // The next start follows the links again, so the name that counts is the operator's.
+        let watched_database = WatchedFile::new(path.to_owned());
+        Self { database, watched_database, watched_log: WatchedFile::new(log.clone()), log }
+    }
+
+    /// Fails if the database or the log has lost its name since it was opened for writing.
+    pub(super) fn check_names(&self) -> Result<(), Displaced> {
+        self.watched_database.check()?;
+        self.watched_log.check()
+    }
+
+    fn watch(&self, part: Part) -> io::Result<()> {
+        match part {
+            Part::Database => self.watched_database.begin(),
+            Part::NewDatabase => Ok(()),
+            Part::Log => self.watched_log.begin(),
+        }
     }
 
     /// Fails unless the store may overwrite the file with the name of its log.
@@ -186,7 +209,12 @@ impl Files for StoreFiles {
     type File = FileBackend;
 
     fn open(&self, part: Part) -> io::Result<Option<FileBackend>> {
-        self.open_with(part, OpenOptions::new().read(true).write(true))
+        self.check_names().map_err(io::Error::other)?;
+        let file = self.open_with(part, OpenOptions::new().read(true).write(true))?;
+        if file.is_some() {
+            self.watch(part)?;
+        }
+        Ok(file)
     }
 
     fn open_to_read(&self, part: Part) -> io::Result<Option<FileBackend>> {
@@ -194,17 +222,22 @@ impl Files for StoreFiles {
     }
 
     fn create(&self, part: Part) -> io::Result<FileBackend> {
+        self.check_names().map_err(io::Error::other)?;
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(false);
-        backend(options.open(self.path(part))?)
+        let file = options.open(self.path(part))?;
+        self.watch(part)?;
+        backend(file)
     }
 
     fn remove(&self, part: Part) -> io::Result<()> {
+        self.check_names().map_err(io::Error::other)?;
         remove_file(self.path(part))
     }
 
     fn install_database(&self) -> io::Result<()> {
-        rename(self.path(Part::NewDatabase), self.path(Part::Database))
+        rename(self.path(Part::NewDatabase), self.path(Part::Database))?;
+        self.watch(Part::Database)
     }
 
     fn sync_names(&self) -> io::Result<()> {

@@ -39,6 +39,9 @@ const OUTBOX: usize = 1_024;
 /// How often the `Status` snapshot is refreshed.
 const STATUS_INTERVAL: Duration = Duration::from_millis(100);
 
+/// How often a busy worker checks that the store's files still have their names. An idle one checks once a second.
+const FILES_INTERVAL: Duration = Duration::from_millis(100);
+
 /// How often `Followers::sweep` runs.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -51,6 +54,9 @@ pub(crate) struct Worker {
     path: PathBuf,
     /// If the last commit failed: the kind of error, kept to avoid logging it repeatedly, and the retry pause.
     failure: Option<(Discriminant<StoreError>, Pause)>,
+    /// Whether a file of the store has lost its name. Nothing is counted from then on.
+    is_displaced: bool,
+    files_checked: Instant,
     /// Whether `/readyz` was last told that the counter can't count.
     has_failed: bool,
     inbox: mpsc::Receiver<Work>,
@@ -91,6 +97,8 @@ impl Worker {
             checkpoints: Checkpoints::default(),
             path: config.store.clone(),
             failure: None,
+            is_displaced: false,
+            files_checked: Instant::now(),
             has_failed: false,
             inbox,
             waiting: HashMap::new(),
@@ -130,6 +138,7 @@ impl Worker {
                     Job::Correct(request, all) => self.counter.node().correct(now, request, all),
                 }
             }
+            self.check_files();
             let answers = self.carry_out();
             self.note_status(&readiness);
             // Send the answers after updating the status, so that a client reads its own writes.
@@ -139,6 +148,17 @@ impl Worker {
             }
             self.sweep();
             self.checkpoint();
+        }
+    }
+
+    fn check_files(&mut self) {
+        if self.is_displaced || self.files_checked.elapsed() < FILES_INTERVAL {
+            return;
+        }
+        self.files_checked = Instant::now();
+        if let Err(error) = self.store.files().check_names() {
+            error!(%error, "nothing is counted");
+            self.is_displaced = true;
         }
     }
 
@@ -187,6 +207,9 @@ impl Worker {
 
     /// Commits `writes`, or fails at once during the pause after a failure. Returns the outcome for the node.
     fn commit(&mut self, writes: Vec<Row>) -> Input {
+        if self.is_displaced {
+            return Input::CommitFailed;
+        }
         let now = std::time::Instant::now;
         if self
             .failure
@@ -218,7 +241,7 @@ impl Worker {
 
     /// Reports changes of readiness, and refreshes the `Status` snapshot if it is stale.
     fn note_status(&mut self, readiness: &Readiness) {
-        let is_ready = self.counter.node().is_ready();
+        let is_ready = !self.is_displaced && self.counter.node().is_ready();
         if is_ready == self.has_failed {
             self.has_failed = !is_ready;
             readiness.set_counting(is_ready);
@@ -228,7 +251,7 @@ impl Worker {
         }
         let mut status = self.counter.status();
         if status.is_ready != is_ready || status.noted.elapsed() >= STATUS_INTERVAL {
-            *status = Status::of(&self.counter.node());
+            *status = Status { is_ready, ..Status::of(&self.counter.node()) };
         }
     }
 

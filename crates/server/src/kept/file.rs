@@ -29,6 +29,7 @@ use super::history::{History, RunId};
 use super::index::{FORMAT, Room, UnreadableIndex};
 use super::receipts::Receipts;
 use crate::system::sandbox::{self, Access};
+use crate::system::watched_file::{Displaced, WatchedFile};
 use crate::system::whole_file::{Readers, Unfinished};
 
 /// The size of redb's cache. The system caches the file too.
@@ -93,6 +94,8 @@ enum Fault {
          this program write to its folder"
     )]
     NotRenamed(#[source] io::Error),
+    #[error(transparent)]
+    Displaced(#[from] Displaced),
     #[error(transparent)]
     Index(#[from] UnreadableIndex),
     // Not `transparent`, so that `main` can find a permission error in the chain of causes.
@@ -178,11 +181,12 @@ faults_from!(
 /// A store's file.
 pub(super) struct FileStore {
     path: PathBuf,
+    watched: WatchedFile,
     /// `None` after a fault, because redb must then be opened again.
     database: Option<Database>,
     /// Whether the whole file has been checked since the server started.
     is_checked: bool,
-    /// Each opening of the database begins a run, because the file may have been replaced meanwhile.
+    /// Each opening of the database begins a run, because the file may have been overwritten meanwhile.
     run: RunId,
 }
 
@@ -190,7 +194,9 @@ impl FileStore {
     /// Opens the store, which is created if there is none. A full disk does not keep the server from
     /// starting: the store is opened when there is space.
     pub(super) fn open(path: PathBuf) -> Result<Self, RoomsError> {
-        let mut store = Self { path, database: None, is_checked: false, run: RunId::random() };
+        let watched = WatchedFile::new(path.clone());
+        let mut store =
+            Self { path, watched, database: None, is_checked: false, run: RunId::random() };
         match store.database().map(drop) {
             Err(fault) if !fault.is_lack_of_space() => Err(fault.at(&store.path)),
             _ => Ok(store),
@@ -249,12 +255,14 @@ impl FileStore {
         })
     }
 
-    /// The database, which is opened if necessary.
+    /// The database, which is opened if necessary. Fails for good once the file has lost its name.
     fn database(&mut self) -> Result<&Database, Fault> {
+        self.watched.check()?;
         let database = match self.database.take() {
             Some(database) => database,
             None => self.begin_run()?,
         };
+        self.watched.begin()?;
         Ok(self.database.insert(database))
     }
 

@@ -4,6 +4,8 @@ pub(crate) mod backup;
 mod contract;
 #[cfg(unix)]
 mod death;
+#[cfg(unix)]
+mod displaced;
 mod faults;
 pub(crate) mod file;
 mod jetstream;

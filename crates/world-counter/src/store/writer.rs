@@ -81,6 +81,11 @@ impl<F: Files> Store<F> {
         Ok((store, pairs))
     }
 
+    /// The files that were given to [`Store::open`].
+    pub const fn files(&self) -> &F {
+        &self.files
+    }
+
     /// Whether [`Store::open`] has ignored a damaged record at the end of the log.
     pub const fn has_ignored_record(&self) -> bool {
         self.has_ignored_record

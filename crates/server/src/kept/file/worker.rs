@@ -108,7 +108,11 @@ impl Worker {
                 Ok(first) => {
                     self.serve(iter::once(first).chain(jobs.try_iter()).take(BATCH).collect());
                 }
-                Err(RecvTimeoutError::Timeout) => self.look_at_disk(0),
+                Err(RecvTimeoutError::Timeout) => {
+                    // Even an idle server must not seem ready without its file.
+                    self.with_store(|store, _| Ok(store.watched.check()?));
+                    self.look_at_disk(0);
+                }
                 Err(RecvTimeoutError::Disconnected) => return,
             }
         }
