@@ -288,7 +288,7 @@ impl Command {
     /// Otherwise returns a warning, if there is one.
     fn check(&self, words: &Words) -> Result<Option<String>, String> {
         match self {
-            Self::Counter(CounterCommand::Import { store, volume }) => {
+            Self::Counter(CounterCommand::Import { store, volume, .. }) => {
                 volume.check(&store.store, Stored::File)
             }
             Self::Rooms(command) => command.check(words),

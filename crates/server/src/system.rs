@@ -1,10 +1,11 @@
-//! Reads the system's clock and the files that options name, writes files safely, recognises a container or a systemd
-//! service, and raises the limit of open files.
+//! Reads the system's clock and the files that options name, writes and watches files, prints reports, recognises a
+//! container or a systemd service, and raises the limit of open files.
 
 pub(crate) mod clock;
 pub(crate) mod container;
 pub(crate) mod file_limit;
 pub(crate) mod permission;
+pub(crate) mod report;
 pub(crate) mod sandbox;
 pub(crate) mod systemd;
 pub(crate) mod text_file;

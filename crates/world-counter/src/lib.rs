@@ -108,5 +108,5 @@ pub use node::Node;
 pub use numbers::Numbers;
 pub use peers::NodeStatus;
 pub use rows::stored_counters;
-pub use stored_counts::{Import, StoredCounts, import};
+pub use stored_counts::{Conflict, Import, StoredCounts, import};
 pub use value::{Direction, Value};

@@ -59,12 +59,8 @@ impl StoredCounts {
         })
     }
 
-    /// The counters that have a correction which `backup` lacks, and whose value merging `backup` would change. Each
-    /// comes with the entry that restores its value, and with the amount by which that entry changes the merged value.
-    fn corrected_since<'a>(
-        &'a self,
-        backup: &'a Self,
-    ) -> impl Iterator<Item = (&'a CounterName, Entry, i128)> {
+    /// The counters that have a correction which `backup` lacks, and whose value merging `backup` would change.
+    fn conflicts_with(&self, backup: &Self) -> impl Iterator<Item = Conflict> {
         let is_related = !self.nodes().is_disjoint(&backup.nodes());
         self.counters.iter().filter_map(move |(name, entries)| {
             let saved = backup.counters.get(name)?;
@@ -79,7 +75,12 @@ impl StoredCounts {
             let before = joined(entries.iter().copied());
             let merged = joined(entries.iter().chain(saved).copied());
             let entry = restoring(&before, &merged)?;
-            Some((name, entry, before.sum().difference() - merged.sum().difference()))
+            Some(Conflict {
+                name: name.clone(),
+                kept: before.sum().difference(),
+                added: merged.sum().difference(),
+                correction: rows::entry(name, entry),
+            })
         })
     }
 
@@ -100,8 +101,22 @@ impl StoredCounts {
 pub struct Import {
     /// The writes, which must be one commit.
     pub writes: Vec<Row>,
-    /// The counters that the writes correct back to their values in the store, each with the amount of that correction.
-    pub corrected: Vec<(CounterName, i128)>,
+    /// The counters about which the owner must decide. The writes add the backup's counts to these too.
+    pub conflicts: Vec<Conflict>,
+}
+
+/// A counter that the owner has set or retired since the backup, and whose value the backup would change. Only the
+/// owner knows whether the value in the store includes the backup's counts.
+#[derive(Debug)]
+pub struct Conflict {
+    /// The counter.
+    pub name: CounterName,
+    /// Its value in the store.
+    pub kept: i128,
+    /// Its value with the backup's counts.
+    pub added: i128,
+    /// The write that corrects the counter back to `kept`. It must follow [`Import::writes`] in the same commit.
+    pub correction: Row,
 }
 
 /// Adds the counts of a `backup` to a `store`, which may have no rows. `fresh` is 128 random bits that
@@ -109,9 +124,6 @@ pub struct Import {
 ///
 /// A new store gets the id `fresh`, because the backup's node may still run, and other nodes may know counts that it
 /// made after the backup. So does a store if the backup knows more of its own count, which would mask its next counts.
-///
-/// If the store has a correction that the backup lacks, the owner has said what that counter is worth, and the lost
-/// counts are a part of that value. So the counter gets the backup's entries, and is corrected back to its value.
 ///
 /// # Errors
 /// The rows can't be read.
@@ -142,12 +154,7 @@ pub fn import(
     }
     // These come last, because the last write of a row counts.
     writes.extend(store.raised_by(&backup).map(|(name, entry)| rows::entry(name, entry)));
-    let mut corrected = Vec::new();
-    for (name, entry, amount) in store.corrected_since(&backup) {
-        writes.push(rows::entry(name, entry));
-        corrected.push((name.clone(), amount));
-    }
-    Ok(Import { writes, corrected })
+    Ok(Import { writes, conflicts: store.conflicts_with(&backup).collect() })
 }
 
 fn joined(all: impl Iterator<Item = Entry>) -> Entries {

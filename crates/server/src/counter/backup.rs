@@ -17,14 +17,14 @@ use seesaw_protocol::time::Instant;
 use sha2::{Digest, Sha256};
 use world_counter::store::{LOG_BYTES, Pair, StoreError};
 use world_counter::{
-    Config, CounterName, Import, Node, RestoreError, StoredCounts, import, stored_counters,
+    Config, Conflict, Import, Node, RestoreError, StoredCounts, import, stored_counters,
 };
 
 use super::store::{self, UnusableStore, store_paths};
 use super::worker::random_incarnation;
-use crate::system::text_file;
 use crate::system::volume::VolumeOption;
 use crate::system::whole_file::{self, Readers, Unfinished};
+use crate::system::{report, text_file};
 
 /// The first line of a backup, before its version.
 const HEADING: &str = "seesaw counter ";
@@ -52,6 +52,8 @@ pub(crate) enum CounterCommand {
         #[command(flatten)]
         store: StoreOption,
         #[command(flatten)]
+        choice: Choice,
+        #[command(flatten)]
         volume: VolumeOption,
     },
     /// Print what the store has counted, after a check of the whole file
@@ -64,6 +66,17 @@ pub(crate) struct StoreOption {
     /// The file with the counts
     #[arg(long, value_name = "FILE", env = "SEESAW_STORE")]
     pub(crate) store: PathBuf,
+}
+
+/// What an import does with a [`Conflict`].
+#[derive(Args, Clone, Copy, Debug)]
+pub(crate) struct Choice {
+    /// Let a counter keep its value if you have set or retired it since the backup
+    #[arg(long, conflicts_with = "add_counts")]
+    keep_set_values: bool,
+    /// Add the backup's counts to such a counter too; this is right after a table was imported again
+    #[arg(long)]
+    add_counts: bool,
 }
 
 /// Why a command on the store failed.
@@ -101,6 +114,17 @@ pub(crate) enum BackupError {
     /// An export would replace a backup with what is left of a damaged store.
     #[error("the backup {} stays; to save what is left of the store, export to a new file", .0.display())]
     Partial(PathBuf, #[source] Box<UnusableStore>),
+    /// An import has found this many conflicts, and has no [`Choice`].
+    #[error(
+        "nothing is imported, because counters were set or retired since the backup ({0}, listed above); give \
+         `--keep-set-values` if the values that you set include the backup's counts, or `--add-counts` if they don't; \
+         adding is right after a table was imported again, because the table's other counters get the backup's counts \
+         with either option"
+    )]
+    Undecided(usize),
+    /// The work is done, and only its report has failed.
+    #[error("the command has succeeded, but its report can't be written")]
+    Report(#[source] io::Error),
     /// The backup can't be read or written.
     #[error("can't read or write the backup")]
     Io(#[from] io::Error),
@@ -111,32 +135,30 @@ impl CounterCommand {
     pub(crate) fn run(&self, input: impl Read, output: &mut impl Write) -> Result<(), BackupError> {
         match self {
             Self::Export { store: StoreOption { store }, backup } => {
-                match backup.as_deref().filter(|backup| *backup != "-") {
-                    Some(backup) => export_to_file(store, backup)?,
-                    None => output.write_all(export(&salvage(store)?)?.as_bytes())?,
+                if let Some(backup) = backup.as_deref().filter(|backup| *backup != "-") {
+                    return export_to_file(store, backup);
                 }
+                output.write_all(export(&salvage(store)?)?.as_bytes())?;
+                Ok(output.flush()?)
             }
-            Self::Import { store: StoreOption { store }, .. } => {
+            Self::Import { store: StoreOption { store }, choice, .. } => {
                 let backup = read_backup(input)?;
                 let corrected = if store.exists() {
-                    merge(store, backup)?
+                    merge(store, backup, *choice)?
                 } else {
                     create(store, backup)?;
                     Vec::new()
                 };
-                output.write_all(report(read(store)?)?.as_bytes())?;
-                for (name, amount) in corrected {
-                    writeln!(
-                        output,
-                        "{name} keeps its value, because the backup lacks its last correction: it is corrected by {amount:+}"
-                    )?;
-                }
+                let corrected = corrected.iter().map(|Conflict { name, kept, added, .. }| {
+                    format!("{name} keeps its value: it is corrected by {:+}", kept - added)
+                });
+                let lines = values(read(store)?)?.into_iter().chain(corrected);
+                report::print(output, lines).map_err(BackupError::Report)
             }
             Self::Verify(StoreOption { store }) => {
-                output.write_all(report(read(store)?)?.as_bytes())?;
+                report::print(output, values(read(store)?)?).map_err(BackupError::Report)
             }
         }
-        Ok(output.flush()?)
     }
 }
 
@@ -242,24 +264,41 @@ fn create(path: &Path, backup: Vec<Pair>) -> Result<(), BackupError> {
     Ok(unfinished.finish().map_err(unusable)?)
 }
 
-/// Adds the counts of a backup to a stopped store, in one commit. Returns [`Import::corrected`].
-fn merge(path: &Path, backup: Vec<Pair>) -> Result<Vec<(CounterName, i128)>, BackupError> {
-    // Opening a file that is no store could change it.
+/// Adds the counts of a backup to a stopped store, in one commit. Returns the counters that it has corrected back.
+fn merge(path: &Path, backup: Vec<Pair>, choice: Choice) -> Result<Vec<Conflict>, BackupError> {
+    // Opening a file changes it, so a wrong file and an open question are found by reading it first.
     if path.metadata()?.len() > 0 {
-        store::read(path)?;
+        plan(store::read(path)?.pairs, backup.clone(), choice)?;
     }
     let (mut store, pairs) = store::open(path, LOG_BYTES)?;
-    let Import { writes, corrected } = import(pairs, backup, random_incarnation())?;
+    let Import { writes, conflicts } = plan(pairs, backup, choice)?;
     store.commit(writes).map_err(UnusableStore::at(path))?;
     store.rest().map_err(UnusableStore::at(path))?;
-    Ok(corrected)
+    Ok(conflicts)
+}
+
+/// Returns the writes that carry out `choice`, and the conflicts that they correct back. Without a choice, it prints any
+/// conflicts and fails.
+fn plan(store: Vec<Pair>, backup: Vec<Pair>, choice: Choice) -> Result<Import, BackupError> {
+    let Import { mut writes, mut conflicts } = import(store, backup, random_incarnation())?;
+    if choice.keep_set_values {
+        writes.extend(conflicts.iter().map(|conflict| conflict.correction.clone()));
+    } else if choice.add_counts {
+        conflicts.clear();
+    } else if !conflicts.is_empty() {
+        for Conflict { name, kept, added, .. } in &conflicts {
+            eprintln!("{name}: {kept} with --keep-set-values, {added} with --add-counts");
+        }
+        return Err(BackupError::Undecided(conflicts.len()));
+    }
+    Ok(Import { writes, conflicts })
 }
 
 /// Returns the values in a store, a line for each counter.
-fn report(pairs: Vec<Pair>) -> Result<String, RestoreError> {
+fn values(pairs: Vec<Pair>) -> Result<Vec<String>, RestoreError> {
     let counts = StoredCounts::read(pairs)?;
     let lines = counts.values().map(|(name, value, nodes)| {
-        format!("{name}: {} = {value}, from {nodes} nodes\n", value.difference())
+        format!("{name}: {} = {value}, from {nodes} nodes", value.difference())
     });
     Ok(lines.collect())
 }
@@ -340,7 +379,7 @@ pub fn check_import(pairs: &[Pair], damage: &[(u16, u8)]) {
         let config = Config::new(stored_counters(&pairs).expect("what is imported can be read"));
         Node::new(config, random_incarnation(), pairs.clone(), Instant::from_micros(0))
             .expect("a node starts with it");
-        report(pairs).expect("it can be reported");
+        values(pairs).expect("it can be reported");
     }
 }
 

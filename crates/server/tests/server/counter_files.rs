@@ -8,7 +8,7 @@ use crate::counter_faults::crashed;
 use crate::kept::backup::unpacked;
 use crate::kept::file::Folder;
 use crate::program::{program, signal, started};
-use crate::support::{request, within};
+use crate::support::{request, try_request, within};
 
 const NIGHTLY: &str = "counter export --store=store backup";
 const IMPORT: &str = "seesaw-server counter import --store=store < backup";
@@ -92,13 +92,14 @@ async fn a_backup_with_a_wrong_letter_is_kept_once_when_an_empty_store_replaces_
 
 /// Version 0.1.16 has written the backup before a loss, and the store after it.
 #[tokio::test]
-async fn a_counter_that_was_set_again_after_a_loss_keeps_its_value_at_an_import() {
+async fn a_counter_that_was_set_again_after_a_loss_keeps_its_value_if_the_import_says_so() {
     let folder = Folder::new();
     fs::copy("tests/released/0.1.16/export.txt", folder.path("backup")).expect("it exists");
     fs::write(folder.path("store"), unpacked("0.1.16/counter.gz")).expect("it is writable");
     refuses(&folder, NIGHTLY, "lacks counts", "backup").await;
 
-    let first = folder.shell(IMPORT, []).await.expect("the store is stopped");
+    let keeping = format!("{IMPORT} --keep-set-values");
+    let first = folder.shell(&keeping, []).await.expect("the store is stopped");
     let exported = folder.run("counter export --store=store").await;
     let second = folder.shell(IMPORT, []).await.expect("the store is stopped");
 
@@ -108,6 +109,88 @@ async fn a_counter_that_was_set_again_after_a_loss_keeps_its_value_at_an_import(
     assert!(!second.contains("corrected"), "{second}");
     assert_eq!(folder.run("counter export --store=store").await, exported);
     folder.run(NIGHTLY).await.expect("the store has all entries");
+}
+
+/// Starts a server on `store`, counts views of pages, and imports a table that sets two pages to 1,200.
+async fn import_table(folder: &Folder, before: &[(&str, u64)], after: &[(&str, u64)]) {
+    let secret = "0123456789abcdef";
+    let mut command =
+        program(&["--port=0", "--listen=127.0.0.1", "--store=store", "--counters=page-*"]);
+    command.current_dir(folder.path("")).env("SEESAW_COUNTER_SECRET", secret);
+    let (server, address) = started(command).await;
+    let view = async |views: &[(&str, u64)]| {
+        for (page, amount) in views {
+            let path = format!("/counters/{page}/increment?amount={amount}");
+            assert_eq!(request(address, "POST", &path, &[]).await.status, 200);
+        }
+    };
+    view(before).await;
+    let owner = [("Authorization", &*format!("Bearer {secret}"))];
+    let table = "page-busy,1200\npage-quiet,1200\n";
+    let imported = try_request(address, "POST", "/counters", &owner, table).await;
+    assert_eq!(imported.expect("the server responds").status, 200);
+    view(after).await;
+    stop(server).await;
+}
+
+/// A folder whose `backup` has 6,200 views of both pages. The store was lost, got `views`, and then the table again.
+async fn with_table_after_a_loss(views: &[(&str, u64)]) -> Folder {
+    let folder = Folder::new();
+    import_table(&folder, &[], &[("page-busy", 5_000), ("page-quiet", 5_000)]).await;
+    folder.run(NIGHTLY).await.expect("the store is whole");
+    fs::remove_file(folder.path("store")).expect("it exists");
+    import_table(&folder, views, &[]).await;
+    folder
+}
+
+#[tokio::test]
+async fn an_import_does_not_guess_whether_a_set_value_includes_the_backup() {
+    for (option, busy) in [("--keep-set-values", 1_200), ("--add-counts", 6_201)] {
+        let folder = with_table_after_a_loss(&[("page-busy", 1)]).await;
+        let before = fs::read(folder.path("store")).expect("it exists");
+
+        let error = folder.shell(IMPORT, []).await.expect_err("it must ask");
+
+        let listed = "page-busy: 1200 with --keep-set-values, 6201 with --add-counts\n";
+        assert!(error.starts_with(listed), "{error}");
+        assert!(!error.contains("page-quiet"), "{error}");
+        assert!(error.contains("adding is right after a table was imported again"), "{error}");
+        assert!(fs::read(folder.path("store")).expect("it exists") == before);
+        for script in [format!("{IMPORT} {option}"), IMPORT.to_owned()] {
+            let report = folder.shell(&script, []).await.expect(&script);
+            assert!(report.starts_with(&format!("page-busy: {busy} ")), "{report}");
+            assert!(report.contains("\npage-quiet: 6200 "), "{report}");
+        }
+        folder.run(NIGHTLY).await.expect("the store has all entries");
+    }
+}
+
+#[tokio::test]
+async fn an_import_that_corrects_nothing_back_needs_no_option_and_takes_only_one() {
+    let folder = with_table_after_a_loss(&[]).await;
+    let both = format!("{IMPORT} --keep-set-values --add-counts");
+    folder.shell(&both, []).await.expect_err("the options contradict each other");
+
+    let report = folder.shell(IMPORT, []).await.expect("the corrections are equal");
+
+    assert_eq!(report.matches(": 6200 ").count(), 2, "{report}");
+}
+
+#[tokio::test]
+async fn a_closed_pipe_fails_an_export_and_no_import() {
+    let folder = Folder::new();
+    fs::copy("tests/released/clean/export.txt", folder.path("backup")).expect("it exists");
+    let run = async |command| {
+        folder.run_into_closed_pipe(&format!("counter {command} --store=store"), "backup").await
+    };
+
+    for command in ["import", "import", "verify"] {
+        assert_eq!(run(command).await, Ok(String::new()));
+    }
+
+    assert!(run("export").await.is_err());
+    let report = folder.run("counter verify --store=store").await.expect("it is whole");
+    assert!(report.contains("world: 1254 "), "{report}");
 }
 
 /// redb panics on a page of an unknown kind.

@@ -2,7 +2,7 @@
 
 use fastrand::Rng;
 use world_counter::{
-    Correction, CounterName, Direction, Incarnation, RequestId, StoredCounts, import,
+    Correction, CounterName, Direction, Import, Incarnation, RequestId, Row, StoredCounts, import,
 };
 
 use crate::support::{Rows, Shell};
@@ -31,18 +31,28 @@ fn after(id: u128, rows: Rows, steps: &[Step]) -> Rows {
     shell.rows
 }
 
-/// The store after the import, and the amounts of the import's corrections.
-fn imported(store: &Rows, backup: &Rows) -> (Rows, Vec<i128>) {
+fn planned(store: &Rows, backup: &Rows) -> Import {
     let pairs = |rows: &Rows| Vec::from_iter(rows.clone());
-    let import = import(pairs(store), pairs(backup), Incarnation(9)).expect("the rows are whole");
+    import(pairs(store), pairs(backup), Incarnation(9)).expect("the rows are whole")
+}
+
+/// The store after an import that keeps the values that were set, and the amounts of the import's corrections.
+fn imported(store: &Rows, backup: &Rows) -> (Rows, Vec<i128>) {
+    let Import { mut writes, conflicts } = planned(store, backup);
+    let amounts = conflicts.iter().map(|it| it.kept - it.added).collect();
+    writes.extend(conflicts.into_iter().map(|it| it.correction));
+    (written(store, writes), amounts)
+}
+
+fn written(store: &Rows, writes: Vec<Row>) -> Rows {
     let mut rows = store.clone();
-    for (key, value) in import.writes {
+    for (key, value) in writes {
         match value {
             Some(value) => rows.insert(key, value),
             None => rows.remove(&key),
         };
     }
-    (rows, import.corrected.into_iter().map(|(_, amount)| amount).collect())
+    rows
 }
 
 /// The counter's value, or `None` if it is not listed.
@@ -123,6 +133,15 @@ fn an_import_has_all_of_both_sides_and_a_second_one_changes_nothing() {
         assert!(counts(&store).includes(&counts(&before)), "seed {seed}");
         if !amounts.is_empty() {
             assert_eq!(listed(&store).unwrap_or(0), listed(&before).unwrap_or(0), "seed {seed}");
+        }
+        assert_eq!(imported(&store, &backup), (store, Vec::new()), "seed {seed}");
+
+        let Import { writes, conflicts } = planned(&before, &backup);
+        let store = written(&before, writes);
+
+        for conflict in conflicts {
+            assert_eq!(listed(&before).unwrap_or(0), conflict.kept, "seed {seed}");
+            assert_eq!(listed(&store).unwrap_or(0), conflict.added, "seed {seed}");
         }
         assert_eq!(imported(&store, &backup), (store, Vec::new()), "seed {seed}");
     }

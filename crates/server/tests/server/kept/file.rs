@@ -51,11 +51,28 @@ impl Folder {
         self.finish(command).await
     }
 
-    async fn finish(&self, mut command: Command) -> Result<String, String> {
-        let output = within(command.current_dir(self.0.path()).output()).await.expect("it starts");
-        let text = |bytes| String::from_utf8(bytes).expect("it is text");
-        if output.status.success() { Ok(text(output.stdout)) } else { Err(text(output.stderr)) }
+    /// As [`run`](Self::run), with the file `input` as the standard input, and an output that nobody reads.
+    #[cfg(unix)]
+    pub(crate) async fn run_into_closed_pipe(
+        &self,
+        words: &str,
+        input: &str,
+    ) -> Result<String, String> {
+        let (_, output) = std::io::pipe().expect("the system has pipes");
+        let mut command = program(&words.split(' ').collect::<Vec<_>>());
+        command.stdin(fs::File::open(self.path(input)).expect(input)).stdout(output);
+        let child = command.current_dir(self.0.path()).spawn().expect("it starts");
+        outcome(within(child.wait_with_output()).await.expect("it can be waited for"))
     }
+
+    async fn finish(&self, mut command: Command) -> Result<String, String> {
+        outcome(within(command.current_dir(self.0.path()).output()).await.expect("it starts"))
+    }
+}
+
+fn outcome(output: std::process::Output) -> Result<String, String> {
+    let text = |bytes| String::from_utf8(bytes).expect("it is text");
+    if output.status.success() { Ok(text(output.stdout)) } else { Err(text(output.stderr)) }
 }
 
 /// Replaces the folder `to` with a copy of `from`.

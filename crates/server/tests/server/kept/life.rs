@@ -380,7 +380,11 @@ impl Life {
         if self.folder.path(backup).exists() {
             self.stop().await;
             let before = self.corrected_values().await;
-            self.succeed(&format!("counter import --store=data/counts < {backup}")).await;
+            let import = format!("counter import --store=data/counts < {backup}");
+            if let Err(error) = self.run(&import).await {
+                assert!(error.contains("nothing is imported"), "{error}: {:?}", self.story);
+                self.succeed(&format!("{import} --keep-set-values")).await;
+            }
             let after = self.corrected_values().await;
             assert_eq!(after, before, "an import has changed a set counter: {:?}", self.story);
             self.counts.join(&Counts::of_backup(&self.folder.path(backup)));
