@@ -11,6 +11,7 @@ mod copy;
 mod error;
 mod eviction;
 mod file;
+mod fork;
 mod growth;
 mod history;
 mod index;

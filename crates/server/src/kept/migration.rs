@@ -11,9 +11,9 @@ use super::copy::add_to_stream;
 use super::error::RoomsError;
 use super::file::note::{self, Note};
 use super::file::{FileStore, Snapshot, moved};
+use super::fork::{self, Fork, Relation};
 use super::history::History;
 use super::jetstream::{Archive, Moved, Settings};
-use super::receipts::Proof;
 
 /// Adds the rooms of a node's `file` to the stream, unless there is no such file or it has a note. Returns what the
 /// node's stream must have seen, if that is known.
@@ -70,13 +70,19 @@ fn copy_rooms(file: &Path, settings: &Settings) -> Result<History, RoomsError> {
     drop(FileStore::open_whole(file.to_owned())?);
     let old = Snapshot::open(file)?;
     let stream = Archive::open(settings, true)?;
-    if stream.history.has_seen(&old.history) && stream.receipts.prove(&old.receipts) == Proof::Seen
-    {
+    match fork::relation(&old, &stream)? {
         // The file has lost its note, or was restored from a backup of the stream. It could only add deleted pieces.
-        info!(file = %file.display(), "the stream has seen all that the file has, so nothing is copied");
-    } else {
-        let rooms = add_to_stream(&old, &stream)?;
-        info!(rooms, file = %file.display(), "the rooms have moved from the file to JetStream");
+        Relation::Seen => {
+            info!(file = %file.display(), "the stream has seen all that the file has, so nothing is copied");
+        }
+        Relation::Separate => {
+            let rooms = add_to_stream(&old, &stream)?;
+            info!(rooms, file = %file.display(), "the rooms have moved from the file to JetStream");
+        }
+        Relation::Forked => {
+            let fork = Fork::AtStart { file: file.to_owned(), stream: stream.name().to_owned() };
+            return Err(RoomsError::new("nothing is copied".to_owned(), fork));
+        }
     }
     // No stream lacks the rooms of an empty file.
     let is_empty = old.rooms()?.next().is_none();

@@ -8,7 +8,9 @@ use anstream::eprintln;
 
 use super::copy::{add_to_file, add_to_stream, copy};
 use super::error::RoomsError;
-use super::file::{Backup, FileStore, Replacement, Snapshot, moved, note};
+use super::file::note::{self, Note};
+use super::file::{Backup, FileStore, Replacement, Snapshot, moved};
+use super::fork;
 use super::history::History;
 use super::index::Room;
 use super::jetstream::{Archive, Settings};
@@ -29,6 +31,7 @@ pub(crate) fn back_up(
     let add = |rooms: &[Room]| backup.add(rooms);
     let (rooms, history, receipts) = if let Some(settings) = stream {
         let store = Archive::open(settings, false)?;
+        fork::check_for_backup(file, &store)?;
         backup.check(&store.history, &store.receipts)?;
         let rooms = copy(store.rooms(), store.bytes, add)?;
         let receipts = store.leave_receipt()?;
@@ -81,6 +84,7 @@ pub(crate) fn restore(
         let rooms = add_to_stream(&backup, &store)?;
         return Ok(format!("rooms restored to the stream {}: {rooms}", store.name()));
     }
+    let warning = warning_about_age(&backup, file);
     let rooms = if file.exists() {
         add_to_file(&backup, FileStore::open_whole(file.to_owned())?)?
     } else {
@@ -89,9 +93,30 @@ pub(crate) fn restore(
         store.complete(&backup.history, &backup.receipts)?.finish()?;
         rooms
     };
+    if let Some(warning) = warning {
+        eprintln!("{warning}");
+    }
     // This comes last, so that no server starts without the rooms.
     note::remove(file)?;
     Ok(format!("rooms restored to {}: {rooms}", file.display()))
+}
+
+/// The warning for a move back to `file` with a backup that has not seen all that moved from the file to the stream.
+fn warning_about_age(backup: &Snapshot, file: &Path) -> Option<String> {
+    let Some(Note::Moved(history)) = note::read(file) else { return None };
+    if backup.history.has_seen(&history) {
+        return None;
+    }
+    let mut warning = "warning: this backup is older than the move to JetStream, so rooms may be missing; restore a \
+                       backup of the stream too"
+        .to_owned();
+    if let Some(outdated) = moved::outdated_file(file) {
+        warning += &format!(
+            ", or if there is none, restore {}, which has the rooms as they were at the move",
+            outdated.display()
+        );
+    }
+    Some(warning)
 }
 
 /// Gives another name to an earlier backup without a history. `history` is that of the store.

@@ -8,6 +8,8 @@ mod death;
 mod displaced;
 mod faults;
 pub(crate) mod file;
+#[cfg(unix)]
+mod forks;
 mod jetstream;
 mod ledger;
 #[cfg(unix)]
@@ -28,7 +30,7 @@ use std::process::Stdio;
 use seesaw_protocol::kept::{Piece, PieceId, ROUTE, Refusal, Request, Response};
 use tokio::process::{Child, Command};
 
-use crate::program::{log_until, program, started};
+use crate::program::{log_until, program, try_start};
 use crate::support::{self, free_address, request, try_request, within};
 
 /// The tests ask in loops, from the address of all clients.
@@ -50,13 +52,18 @@ impl Node {
     }
 
     /// Starts a command that passes its arguments to the program.
-    async fn run(mut command: Command, options: &[&str]) -> Self {
+    async fn run(command: Command, options: &[&str]) -> Self {
+        Self::try_run(command, options).await.expect("the program starts")
+    }
+
+    /// As [`run`](Self::run), but returns the error of a program that ends instead.
+    async fn try_run(mut command: Command, options: &[&str]) -> Result<Self, String> {
         let metrics = free_address();
         command.args(["--port=0", "--listen=127.0.0.1", &format!("--metrics={metrics}")]);
         command.args(WITHOUT_RATES).args(options).kill_on_drop(true);
         command.stdout(Stdio::piped()).stderr(Stdio::piped());
-        let (process, address) = started(command).await;
-        Self { process, address, metrics }
+        let (process, address) = try_start(command).await?;
+        Ok(Self { process, address, metrics })
     }
 
     async fn until_ready(&self) {

@@ -54,12 +54,18 @@ pub(crate) async fn start_at(port: u16, arguments: &[&str]) -> (Child, SocketAdd
 }
 
 /// Starts a command that runs the program, and waits for its address.
-pub(crate) async fn started(mut command: Command) -> (Child, SocketAddr) {
+pub(crate) async fn started(command: Command) -> (Child, SocketAddr) {
+    try_start(command).await.unwrap_or_else(|error| panic!("the program has not started: {error}"))
+}
+
+/// As [`started`], but returns the error of a program that ends instead.
+pub(crate) async fn try_start(mut command: Command) -> Result<(Child, SocketAddr), String> {
     let mut child = command.spawn().expect("the program starts");
     let stdout = child.stdout.take().expect("stdout is piped");
     let line = within(BufReader::new(stdout).lines().next_line()).await;
     let Some(line) = line.expect("the line is text") else {
-        panic!("the program has not started: {:?}", within(child.wait_with_output()).await)
+        let output = within(child.wait_with_output()).await.expect("it can be waited for");
+        return Err(format!("{}: {}", output.status, String::from_utf8_lossy(&output.stderr)));
     };
     let port = line
         .strip_prefix("listening on http://127.0.0.1:")
@@ -67,7 +73,7 @@ pub(crate) async fn started(mut command: Command) -> (Child, SocketAddr) {
         .and_then(|rest| rest.split_once('/'))
         .and_then(|(port, _)| port.parse().ok())
         .unwrap_or_else(|| panic!("the first line is {line:?}"));
-    (child, (Ipv4Addr::LOCALHOST, port).into())
+    Ok((child, (Ipv4Addr::LOCALHOST, port).into()))
 }
 
 #[tokio::test]

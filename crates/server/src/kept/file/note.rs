@@ -49,7 +49,7 @@ pub(in crate::kept) fn remove(store: &Path) -> Result<(), RoomsError> {
     }
 }
 
-pub(super) fn exists(store: &Path) -> bool {
+pub(in crate::kept) fn exists(store: &Path) -> bool {
     path(store).exists()
 }
 

@@ -14,7 +14,7 @@ use super::reader::{ATTEMPTS, Reader};
 use super::stream::{Stream, Version, new_upload};
 use super::{Settings, history, receipts, setup};
 use crate::kept::error::RoomsError;
-use crate::kept::history::History;
+use crate::kept::history::{History, RunId};
 use crate::kept::index::{Entry, Room, RoomKey};
 use crate::kept::receipts::Receipts;
 use crate::kept::time::{Time, system_s};
@@ -74,6 +74,11 @@ impl Archive {
 
     pub(in crate::kept) fn name(&self) -> &str {
         &self.stream.name
+    }
+
+    /// The run under which the stream counts its own changes, if it has one yet.
+    pub(in crate::kept) fn run(&self) -> Result<Option<RunId>, RoomsError> {
+        self.runtime.block_on(history::run(&self.stream)).map_err(unusable)
     }
 
     /// Iterates over all rooms. Each room is read in a consistent state, but different rooms are read at different

@@ -46,6 +46,12 @@ pub(super) async fn read(stream: &Stream, last_sequence: u64) -> Result<History,
     Ok(history)
 }
 
+/// The stream's own run, if it has one yet.
+pub(super) async fn run(stream: &Stream) -> Result<Option<RunId>, Fault> {
+    let (record, _) = Record::read(stream).await?;
+    Ok(record.map(|record| record.run))
+}
+
 /// Gives the stream an id, unless it has one.
 pub(super) async fn begin(stream: &Stream) -> Result<(), Fault> {
     if let (None, sequence) = Record::read(stream).await? {

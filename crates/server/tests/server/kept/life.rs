@@ -5,12 +5,15 @@
 //! - No backup of a *sound* store may be refused or kept aside. A store is sound unless it was lost or rolled back after
 //!   that backup, and has not got that whole backup since.
 //! - No store may serve a deleted piece, unless a rollback or a restore of a backup with that piece has brought it back.
+//! - No backup may copy a stream that the rooms have left, unless the stream still has the present rooms.
+//! - No move back may leave out rooms of the outdated file without a warning.
 //! - No import may change a counter that the owner has set since the last loss or rollback.
 //!
 //! The model leaves out the case that `docs/OPERATING.md` names as missed: after a rollback, it counts on other
 //! counters than before.
 
-mod files;
+pub(super) mod files;
+mod moving;
 mod nights;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,10 +24,12 @@ use sha2::{Digest, Sha256};
 use tempfile::TempDir;
 
 use self::files::Counts;
+use self::moving::LeftStream;
 use self::nights::JOBS;
 use super::file::{Folder, copy_folder};
 use super::jetstream::{Bus, STREAM};
 use super::{Node, piece};
+use crate::program::program;
 use crate::support::{request, try_request};
 
 const DAYS: usize = 12;
@@ -45,6 +50,10 @@ enum Event {
     Lose,
     RollBack,
     Move,
+    /// The rooms move back to the file, but the stream stays, and so does a nightly job with `--nats`.
+    LeaveStream,
+    /// The rooms move back with the nightly backup, which may be older than their move to the stream.
+    MoveBackLate,
     Restore,
     RestoreOlder,
     RestoreHalf,
@@ -57,14 +66,16 @@ enum Event {
 }
 
 /// What can happen, and how often.
-const EVENTS: [(Event, usize); 13] = [
+const EVENTS: [(Event, usize); 15] = [
     (Event::Visit, 6),
     (Event::Delete, 2),
     (Event::Expire, 1),
     (Event::Snapshot, 2),
     (Event::Lose, 1),
     (Event::RollBack, 2),
-    (Event::Move, 2),
+    (Event::Move, 3),
+    (Event::LeaveStream, 2),
+    (Event::MoveBackLate, 1),
     (Event::Restore, 1),
     (Event::RestoreOlder, 1),
     (Event::RestoreHalf, 1),
@@ -92,6 +103,11 @@ struct Life {
     bus: Option<Bus>,
     node: Option<Node>,
     is_on_stream: bool,
+    left: Option<LeftStream>,
+    /// The pieces that the file had at the move which its present note is about.
+    moved_pieces: BTreeSet<PieceId>,
+    /// Whether the backup `rooms` is known to be newer than that move.
+    has_backup_since_move: bool,
     /// The greatest sequence number of the streams that are gone.
     sequence: u64,
     pieces: u8,
@@ -123,6 +139,9 @@ impl Life {
             bus: Bus::start("", ""),
             node: None,
             is_on_stream: false,
+            left: None,
+            moved_pieces: BTreeSet::new(),
+            has_backup_since_move: false,
             sequence: 0,
             pieces: 0,
             deleted: BTreeSet::new(),
@@ -173,7 +192,9 @@ impl Life {
             Event::Delete => self.delete().await,
             Event::Expire if !self.is_on_stream => self.expire().await,
             Event::Slip if self.is_on_stream => self.slip().await,
-            Event::Expire | Event::Slip => {}
+            Event::LeaveStream if self.is_on_stream => self.move_back().await,
+            Event::MoveBackLate if self.is_on_stream => self.move_back_with_nightly_backup().await,
+            Event::Expire | Event::Slip | Event::LeaveStream | Event::MoveBackLate => {}
             Event::Snapshot => self.take_snapshot().await,
             Event::Lose => self.lose().await,
             Event::RollBack => self.roll_back().await,
@@ -198,6 +219,7 @@ impl Life {
         let room = self.throw(ROOMS);
         let delete = if self.throw(3) == 0 { self.doom(room).await } else { Vec::new() };
         self.pieces += 1;
+        self.note_change();
         let change = Request { add: Some(piece(self.pieces, 5)), delete, known: Vec::new() };
         assert_eq!(self.running().await.ask(room, &change).await.refusal, None);
     }
@@ -208,7 +230,17 @@ impl Life {
         let ids: Vec<_> = pieces.iter().map(|piece| piece.id).collect();
         self.deleted.extend(&ids);
         self.buried.extend(&ids);
+        if !ids.is_empty() {
+            self.note_change();
+        }
         ids
+    }
+
+    /// Records that the store's rooms may have changed.
+    const fn note_change(&mut self) {
+        if let Some(left) = &mut self.left {
+            left.may_be_outdated = true;
+        }
     }
 
     async fn count(&mut self) {
@@ -278,6 +310,8 @@ impl Life {
         fs::create_dir(self.folder.path("data")).expect("it is writable");
         self.counts = Counts::default();
         self.corrected.clear();
+        self.moved_pieces.clear();
+        self.has_backup_since_move = false;
         self.unseen.extend(JOBS);
         self.unseen.insert("counts");
     }
@@ -315,20 +349,6 @@ impl Life {
         }
     }
 
-    /// Moves the rooms to NATS or back, as the manual says.
-    async fn move_rooms(&mut self) {
-        self.running().await;
-        self.stop().await;
-        if self.is_on_stream {
-            self.succeed(&format!("rooms back-up {} moving", self.store())).await;
-            self.succeed("rooms restore --keep-rooms=data/rooms moving").await;
-            fs::remove_file(self.folder.path("moving")).expect("it exists");
-            self.delete_stream().await;
-        }
-        self.is_on_stream = !self.is_on_stream && self.bus.is_some();
-        self.running().await;
-    }
-
     /// Removes the note, restores to the file instead of the stream, or tries to look at an old state.
     async fn slip(&mut self) {
         self.running().await;
@@ -339,13 +359,17 @@ impl Life {
         let note = self.folder.path("data/rooms.unused");
         let renamed = self.folder.path("data/rooms.moved");
         match slip {
-            0 if note.exists() => fs::remove_file(note).expect("it exists"),
+            0 if note.exists() => {
+                fs::remove_file(note).expect("it exists");
+                self.moved_pieces.clear();
+            }
             // Version 0.1.16 has left the outdated file under its name.
             1 if note.exists() && renamed.exists() => {
                 fs::rename(renamed, self.folder.path("data/rooms")).expect("it exists");
             }
             2 if has_backup && !self.unseen.contains("rooms") => {
                 self.succeed("rooms restore --keep-rooms=data/rooms rooms").await;
+                self.moved_pieces.clear();
                 self.running().await;
             }
             3 if has_backup => {
@@ -373,6 +397,7 @@ impl Life {
             self.stop().await;
             self.succeed(&format!("rooms restore {} {backup}", self.store())).await;
             self.buried = &self.buried - &self.pieces_of(backup);
+            self.note_change();
         }
     }
 
@@ -412,6 +437,7 @@ impl Life {
         self.running().await;
         self.stop().await;
         self.buried = &self.buried - &self.pieces_of("half");
+        self.note_change();
         files::inflate_a_room(&self.folder.path("half")).expect("it is a backup");
         // The command succeeds if the store already has the piece that makes the room too large.
         if let Err(error) = self.run(&format!("rooms restore {} half", self.store())).await {
@@ -421,16 +447,25 @@ impl Life {
 
     /// The server, which is started if necessary.
     async fn running(&mut self) -> &Node {
-        if self.node.is_none() {
-            let counts = format!("--store={}", self.folder.path("data/counts").display());
-            let rooms = format!("--keep-rooms={}", self.folder.path("data/rooms").display());
-            let secret = format!("--counter-secret={SECRET}");
-            let nats = self.nats();
-            let mut options = vec![&*counts, &rooms, &secret, "--counters=page-*", "--keep-days=1"];
-            options.extend(nats.as_deref());
-            self.node = Some(Node::start(&options).await);
+        if self.node.is_none()
+            && let Err(error) = self.try_start().await
+        {
+            panic!("the server does not start: {error}: {:?}", self.story);
         }
         self.node.as_ref().expect("it has just been started")
+    }
+
+    async fn try_start(&mut self) -> Result<(), String> {
+        let counts = format!("--store={}", self.folder.path("data/counts").display());
+        let rooms = format!("--keep-rooms={}", self.folder.path("data/rooms").display());
+        let secret = format!("--counter-secret={SECRET}");
+        let nats = self.nats();
+        let mut options = vec![&*counts, &rooms, &secret, "--counters=page-*", "--keep-days=1"];
+        options.extend(nats.as_deref());
+        let node = Node::try_run(program(&[]), &options).await?;
+        node.until_ready().await;
+        self.node = Some(node);
+        Ok(())
     }
 
     async fn stop(&mut self) {
@@ -440,6 +475,7 @@ impl Life {
     }
 
     async fn delete_stream(&mut self) {
+        self.left = None;
         let Some(bus) = &self.bus else { return };
         let context = bus.context().await;
         if let Ok(stream) = context.get_stream(STREAM).await {
@@ -480,12 +516,35 @@ impl Life {
 }
 
 mod slow {
-    use super::Event::{CatchUp, Delete, KillBackup, Move, Restore, RollBack, Snapshot, Visit};
+    use super::Event::{
+        CatchUp, Delete, KillBackup, LeaveStream, Move, MoveBackLate, Restore, RollBack, Snapshot,
+        Visit,
+    };
     use super::*;
 
     #[tokio::test]
     async fn a_move_back_revives_nothing() {
         Life::new(0).follow(&[&[Visit, Visit, Visit, Move], &[Delete, Move]]).await;
+    }
+
+    #[tokio::test]
+    async fn a_move_to_a_stream_that_was_left_revives_nothing() {
+        for seed in 0..3 {
+            let days: [&[Event]; 2] = [&[Visit, Visit, Visit, Move], &[LeaveStream, Delete, Move]];
+            Life::new(seed).follow(&days).await;
+        }
+    }
+
+    #[tokio::test]
+    async fn a_stream_that_was_left_is_backed_up_only_while_it_has_the_present_rooms() {
+        Life::new(0).follow(&[&[Visit, Move], &[LeaveStream], &[Visit]]).await;
+    }
+
+    #[tokio::test]
+    async fn a_move_back_leaves_out_no_room_in_silence() {
+        let days: [&[Event]; 4] =
+            [&[Visit], &[Visit, Move, MoveBackLate], &[Move], &[MoveBackLate]];
+        Life::new(0).follow(&days).await;
     }
 
     #[tokio::test]

@@ -6,7 +6,7 @@ use seesaw_protocol::kept::Refusal;
 
 use super::backup::{FILE, stream};
 use super::file::Folder;
-use super::jetstream::Bus;
+use super::jetstream::{Bus, STREAM};
 use super::{Node, piece};
 use crate::nodes::{NATS, newest_nats, start_nats, version_of};
 use crate::program::program;
@@ -152,6 +152,7 @@ async fn rooms_that_move_back_and_forth_get_nothing_from_the_outdated_files() {
 
     folder.succeeds(&format!("back-up {} copy", stream(&bus))).await;
     folder.succeeds(&format!("restore {FILE} copy")).await;
+    bus.context().await.delete_stream(STREAM).await.expect("it exists");
 
     let single = folder.start(&[]).await;
     assert_eq!(single.read(1).await, [piece(2, 5)]);

@@ -74,7 +74,7 @@ pub(super) fn pieces(backup: &Path) -> Result<BTreeSet<PieceId>, redb::Error> {
 }
 
 /// Dates all rooms of a store to 1970, and lets the store have run for ten days since.
-pub(super) fn age_rooms(store: &Path) -> Result<(), redb::Error> {
+pub(in crate::kept) fn age_rooms(store: &Path) -> Result<(), redb::Error> {
     change_rooms(store, usize::MAX, |(format, _, pieces, _)| (format, 0, pieces, 0))?;
     let database = Database::open(store)?;
     let transaction = database.begin_write()?;

@@ -5,8 +5,8 @@ use std::fs;
 
 use seesaw_protocol::kept::PieceId;
 
+use super::Life;
 use super::files::{self, Counts};
-use super::{Life, ROOMS};
 use crate::kept::death::{self, Death, Request};
 
 /// The backups of the two jobs for rooms. The second job skips some nights.
@@ -24,6 +24,7 @@ impl Life {
     pub(super) async fn night(&mut self) {
         self.story.push("night".to_owned());
         self.check_nothing_is_revived().await;
+        self.back_up_left_stream().await;
         let [first, second] = JOBS;
         match self.throw(4) {
             0 => self.back_up_rooms_at_once().await,
@@ -62,12 +63,8 @@ impl Life {
     }
 
     async fn check_nothing_is_revived(&mut self) {
-        for room in 0..ROOMS {
-            for piece in self.running().await.read(room).await {
-                let is_revived = self.buried.contains(&piece.id);
-                assert!(!is_revived, "a deleted piece is served again: {:?}", self.story);
-            }
-        }
+        let is_revived = !self.served_pieces().await.is_disjoint(&self.buried);
+        assert!(!is_revived, "a deleted piece is served again: {:?}", self.story);
     }
 
     async fn back_up_rooms(&mut self, job: &'static str) {
@@ -99,6 +96,7 @@ impl Life {
         self.check_nothing_is_lost(job, before);
         let Err(error) = outcome else {
             self.unseen.remove(job);
+            self.has_backup_since_move |= job == "rooms" && self.is_on_stream;
             return self.sometimes_keep(job);
         };
         assert!(self.unseen.contains(job), "a sound store is refused: {error}: {:?}", self.story);
