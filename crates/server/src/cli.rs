@@ -173,7 +173,7 @@ pub(crate) enum Command {
     /// Back up, restore or check the store of the world counter
     #[command(subcommand)]
     Counter(CounterCommand),
-    /// Back up or restore the kept rooms
+    /// Back up, restore, list or remove kept rooms
     #[command(subcommand)]
     Rooms(Box<RoomsCommand>),
     /// Check that the server in this container responds; the exit status is 1 if it does not

@@ -5,8 +5,9 @@
 //! plan, and carries the plan out in one atomic step. A single server has its store in a [`file`](mod@file), and the
 //! nodes of a realm share a store in [`jetstream`]. [`transfer`] copies rooms between a store and a backup, and
 //! [`migration`] moves them from a file to the stream. The [`history`] and the [`receipts`] say whether a store may
-//! replace a backup.
+//! replace a backup, and whether a file is a [`fork`] of the stream. [`clearing`] lists and removes rooms.
 
+mod clearing;
 mod copy;
 mod error;
 mod eviction;
@@ -16,6 +17,7 @@ mod growth;
 mod history;
 mod index;
 mod jetstream;
+mod listing;
 mod memory;
 mod migration;
 mod pipe;
@@ -35,6 +37,7 @@ use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+pub(crate) use self::clearing::{list, remove};
 pub use self::error::RoomsError;
 pub(crate) use self::file::moved::renamed_files;
 use self::jetstream::Moved;

@@ -17,11 +17,11 @@ impl RoomsError {
         Self { what, source: Box::new(cause) }
     }
 
-    pub(super) fn unrestorable(
+    pub(super) fn unreadable(
         backup: impl Display,
         cause: impl Error + Send + Sync + 'static,
     ) -> Self {
-        Self::new(format!("the rooms of {backup} can't be restored"), cause)
+        Self::new(format!("the rooms of {backup} can't be read"), cause)
     }
 
     pub(super) fn unusable(store: impl Display, cause: impl Error + Send + Sync + 'static) -> Self {

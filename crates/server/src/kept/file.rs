@@ -22,11 +22,11 @@ use redb::{Builder, ConcurrencyMode, Database, ReadableDatabase};
 
 pub(super) use self::backup::{Backup, Replacement};
 pub(super) use self::snapshot::Snapshot;
-use self::tables::{Tables, Totals};
+use self::tables::{Dates, Tables, Totals};
 pub(super) use self::worker::start;
 use super::error::RoomsError;
 use super::history::{History, RunId};
-use super::index::{FORMAT, Room, UnreadableIndex};
+use super::index::{FORMAT, Removal, Room, RoomKey, UnreadableIndex};
 use super::receipts::Receipts;
 use crate::system::sandbox::{self, Access};
 use crate::system::watched_file::{Displaced, WatchedFile};
@@ -121,7 +121,7 @@ impl Fault {
             Self::Foreign => Self::ForeignBackup,
             fault => fault,
         };
-        RoomsError::unrestorable(name.display(), fault)
+        RoomsError::unreadable(name.display(), fault)
     }
 
     fn is_lack_of_space(&self) -> bool {
@@ -214,9 +214,26 @@ impl FileStore {
         Ok(store)
     }
 
+    /// As [`open_whole`](Self::open_whole), but fails if there is no such file.
+    pub(super) fn open_existing(path: &Path) -> Result<Self, RoomsError> {
+        path.metadata().map_err(|error| Fault::Io(error).at(path))?;
+        Self::open_whole(path.to_owned())
+    }
+
+    /// Removes rooms in one transaction.
+    pub(super) fn remove(&mut self, rooms: &[RoomKey]) -> Result<Vec<Removal>, RoomsError> {
+        self.change(|tables| {
+            let mut removals = Vec::new();
+            for room in rooms {
+                removals.push(tables.remove_room(*room)?);
+            }
+            Ok(removals)
+        })
+    }
+
     /// Adds the rooms of a backup. Returns how many are omitted as too large.
     pub(super) fn add(&mut self, rooms: &[Room]) -> Result<u64, RoomsError> {
-        self.change(|tables| tables.add_rooms(rooms))
+        self.change(|tables| tables.add_rooms(rooms, Dates::Renewed))
     }
 
     /// Records that all rooms of a backup with this history and these receipts have been added.
@@ -278,7 +295,7 @@ impl FileStore {
             Ok(0) => fill_empty(&self.path),
             Ok(bytes) => {
                 let checks = !self.is_checked && bytes <= QUICKLY_CHECKED_BYTES;
-                let database = open_existing(&self.path, checks)?;
+                let database = open_database(&self.path, checks)?;
                 self.is_checked |= checks;
                 Ok(database)
             }
@@ -309,7 +326,7 @@ fn builder() -> Builder {
     builder
 }
 
-fn open_existing(path: &Path, checks_all: bool) -> Result<Database, Fault> {
+fn open_database(path: &Path, checks_all: bool) -> Result<Database, Fault> {
     // Check the format read-only first, because opening another program's database for writing would modify it. If this
     // open fails, the open below reports the error, or repairs the file after a crash.
     if let Ok(database) = builder().open_read_only(path) {
@@ -327,7 +344,7 @@ fn create(path: &Path) -> Result<Database, Fault> {
     let unfinished = Unfinished::begin(path, Readers::Usual)?;
     fill_empty(unfinished.path())?.close()?;
     unfinished.finish()?;
-    open_existing(path, false)
+    open_database(path, false)
 }
 
 /// Makes a store of an empty file. An operator may have made that file, in a folder where the server can make none.

@@ -19,7 +19,19 @@ pub(super) type RoomKey = [u8; 32];
 /// A room with its pieces' content, on its way into or out of a backup.
 pub(super) struct Room {
     pub(super) key: RoomKey,
+    /// The [`Time::system_s`] of the room's last renewal.
+    pub(super) used_s: u64,
     pub(super) pieces: Vec<Piece>,
+}
+
+/// What has happened to a room that the operator wants to remove.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Removal {
+    /// The room is gone, and had this [`Index::charge`].
+    Freed(u64),
+    Missing,
+    /// The room stays, because it has changed since the command began.
+    Changed,
 }
 
 /// A room without its pieces' content. A room without pieces does not exist.

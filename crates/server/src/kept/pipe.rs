@@ -41,7 +41,7 @@ impl Spool {
             io::copy(&mut input, &mut file)?;
             io::Result::Ok(Some(spool))
         };
-        read().map_err(|error| RoomsError::unrestorable(from.display(), error))
+        read().map_err(|error| RoomsError::unreadable(from.display(), error))
     }
 
     /// Creates the temporary folder. Falls back to the folder of `store`, because the container image has no folder for

@@ -37,7 +37,7 @@ pub(crate) fn back_up(
         let receipts = store.leave_receipt()?;
         (rooms, store.history, receipts)
     } else {
-        moved::check_for_backup(file)?;
+        moved::check_for_command(file)?;
         let store = Snapshot::open(file)?;
         backup.check(&store.history, &store.receipts)?;
         let rooms = copy(store.rooms()?, store.bytes, add)?;

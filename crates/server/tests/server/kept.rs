@@ -1,6 +1,8 @@
 //! Tests of kept rooms, against the program. [`contract`] has what both stores must do.
 
 pub(crate) mod backup;
+#[cfg(unix)]
+mod clearing;
 mod contract;
 #[cfg(unix)]
 mod death;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use redb::Database;
 
 use super::earlier::Earlier;
-use super::tables::{initialize, transact};
+use super::tables::{Dates, initialize, transact};
 use super::{Fault, builder, catch_damage};
 use crate::kept::error::RoomsError;
 use crate::kept::history::History;
@@ -20,6 +20,7 @@ pub(in crate::kept) struct Backup {
     unfinished: Unfinished,
     path: PathBuf,
     earlier: Option<Earlier>,
+    dates: Dates,
 }
 
 /// A complete backup that does not have its name yet. Dropping it removes the temporary file.
@@ -54,21 +55,26 @@ impl Backup {
                 return Err(Fault::Exists);
             }
             let earlier = if path.exists() { Some(Earlier::read(path, store)?) } else { None };
-            Self::create(path, Readers::Owner, earlier)
+            Self::create(path, Readers::Owner, earlier, Dates::Kept)
         };
         catch_damage(begin).map_err(|fault| unwritten(path, fault))
     }
 
     /// Begins a new store at `path`, for the rooms of a backup.
     pub(in crate::kept) fn begin_store(path: &Path) -> Result<Self, RoomsError> {
-        Self::create(path, Readers::Usual, None).map_err(|fault| fault.at(path))
+        Self::create(path, Readers::Usual, None, Dates::Renewed).map_err(|fault| fault.at(path))
     }
 
-    fn create(path: &Path, readers: Readers, earlier: Option<Earlier>) -> Result<Self, Fault> {
+    fn create(
+        path: &Path,
+        readers: Readers,
+        earlier: Option<Earlier>,
+        dates: Dates,
+    ) -> Result<Self, Fault> {
         let unfinished = Unfinished::begin(path, readers)?;
         let database = builder().create(unfinished.path())?;
         initialize(&database)?;
-        Ok(Self { database, unfinished, path: path.to_owned(), earlier })
+        Ok(Self { database, unfinished, path: path.to_owned(), earlier, dates })
     }
 
     /// Fails if a store with this history and these receipts has not seen all that the earlier backup has.
@@ -88,7 +94,7 @@ impl Backup {
 
     /// Adds rooms to the backup. Returns how many were omitted because they are too large.
     pub(in crate::kept) fn add(&self, rooms: &[Room]) -> Result<u64, RoomsError> {
-        let added = transact(&self.database, |tables| tables.add_rooms(rooms));
+        let added = transact(&self.database, |tables| tables.add_rooms(rooms, self.dates));
         added.map(|(omitted, _)| omitted).map_err(|fault| unwritten(&self.path, fault))
     }
 

@@ -36,8 +36,8 @@ pub(crate) fn renamed_files(store: &Path) -> Vec<PathBuf> {
     numbered(store).into_iter().map(|(_, name)| name).collect()
 }
 
-/// Fails if the store has the note, with the advice for a backup.
-pub(in crate::kept) fn check_for_backup(store: &Path) -> Result<(), RoomsError> {
+/// Fails if the store has the note, with the advice for a command that was meant for the present rooms.
+pub(in crate::kept) fn check_for_command(store: &Path) -> Result<(), RoomsError> {
     if note::exists(store) { Err(Fault::Unused(outdated_file(store)).at(store)) } else { Ok(()) }
 }
 

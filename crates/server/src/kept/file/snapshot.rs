@@ -7,11 +7,14 @@ use std::sync::Arc;
 use redb::{Builder, Database, DatabaseError, ReadOnlyDatabase, ReadTransaction, ReadableDatabase};
 
 use super::overlay::{Header, Overlay};
-use super::tables::{check_format, read_history, read_receipts, read_rooms, stored_bytes};
+use super::tables::{
+    check_format, list_rooms, read_history, read_receipts, read_rooms, stored_bytes,
+};
 use super::{CACHE_BYTES, Fault, builder, catch_damage};
 use crate::kept::error::RoomsError;
 use crate::kept::history::History;
 use crate::kept::index::Room;
+use crate::kept::listing::Listed;
 use crate::kept::progress::Progress;
 use crate::kept::receipts::Receipts;
 
@@ -77,12 +80,22 @@ impl Snapshot {
     pub(in crate::kept) fn rooms(
         &self,
     ) -> Result<impl Iterator<Item = Result<Room, RoomsError>>, RoomsError> {
-        let explain = |fault: Fault| match &self.backup_name {
-            Some(name) => fault.at_backup(name),
-            None => fault.at(&self.path),
-        };
+        let explain = |fault| self.explain(fault);
         let rooms = read_rooms(&self.checked).map_err(explain)?;
         Ok(rooms.map(move |room| self.check_unchanged().and(room).map_err(explain)))
+    }
+
+    /// All rooms, in the order of their keys.
+    pub(in crate::kept) fn list(&self) -> Result<Vec<Listed>, RoomsError> {
+        let rooms = catch_damage(|| list_rooms(&self.checked));
+        self.check_unchanged().and(rooms).map_err(|fault| self.explain(fault))
+    }
+
+    fn explain(&self, fault: Fault) -> RoomsError {
+        match &self.backup_name {
+            Some(name) => fault.at_backup(name),
+            None => fault.at(&self.path),
+        }
     }
 
     /// Fails if the snapshot is not pinned and the file has changed. A server has then started, and may have

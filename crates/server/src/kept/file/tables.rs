@@ -11,7 +11,8 @@ use seesaw_protocol::kept::{Piece, PieceId, Refusal, Response};
 use super::Fault;
 use crate::kept::eviction::Eviction;
 use crate::kept::history::{History, RunId};
-use crate::kept::index::{Entry, FORMAT, Index, Room, RoomKey};
+use crate::kept::index::{Entry, FORMAT, Index, Removal, Room, RoomKey};
+use crate::kept::listing::Listed;
 use crate::kept::receipts::Receipts;
 use crate::kept::rules::{RoomRequest, RoomUpdate, Rules, Space, is_idle};
 use crate::kept::time::{TICK, Time, system_s};
@@ -58,6 +59,15 @@ pub(super) fn initialize(database: &Database) -> Result<(), Fault> {
     let transaction = database.begin_write()?;
     Tables::open(&transaction)?.numbers.insert(FORMAT_KEY, u64::from(FORMAT))?;
     Ok(transaction.commit()?)
+}
+
+/// The date that a copied room gets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Dates {
+    /// In a backup, a room keeps the date of its last use.
+    Kept,
+    /// A restored room counts as just opened.
+    Renewed,
 }
 
 /// What a store holds.
@@ -134,8 +144,18 @@ pub(super) fn read_rooms(
         let key = key.value();
         let index = Index::decode(index.value())?;
         let pieces = index.pieces.iter().map(|entry| piece(&contents, key, entry));
-        Ok(Room { key, pieces: pieces.collect::<Result<_, _>>()? })
+        let pieces = pieces.collect::<Result<_, _>>()?;
+        Ok(Room { key, used_s: index.renewed.system_s, pieces })
     }))
+}
+
+pub(super) fn list_rooms(transaction: &ReadTransaction) -> Result<Vec<Listed>, Fault> {
+    let mut listed = Vec::new();
+    for row in transaction.open_table(ROOMS)?.iter()? {
+        let (key, index) = row?;
+        listed.push(Listed::new(key.value(), &Index::decode(index.value())?));
+    }
+    Ok(listed)
 }
 
 fn piece(
@@ -257,13 +277,23 @@ impl<'a> Tables<'a> {
     }
 
     /// Adds rooms. Returns how many are omitted as too large.
-    pub(super) fn add_rooms(&mut self, rooms: &[Room]) -> Result<u64, Fault> {
+    pub(super) fn add_rooms(&mut self, rooms: &[Room], dates: Dates) -> Result<u64, Fault> {
         let mut omitted = 0;
         for room in rooms {
-            let fits = self.add(room)?;
+            let used_s = if dates == Dates::Kept { room.used_s } else { system_s() };
+            let fits = self.add(room, used_s)?;
             omitted += u64::from(!fits);
         }
         Ok(omitted)
+    }
+
+    pub(super) fn remove_room(&mut self, room: RoomKey) -> Result<Removal, Fault> {
+        let index = self.index(room)?;
+        if !index.exists() {
+            return Ok(Removal::Missing);
+        }
+        self.delete(room, &index)?;
+        Ok(Removal::Freed(index.charge()))
     }
 
     /// Serves a request. The response is valid only once the transaction is committed.
@@ -319,7 +349,7 @@ impl<'a> Tables<'a> {
             }
         }
         for (room, index) in &expired {
-            self.replace(*room, index, &RoomUpdate::between(index, Index::default()))?;
+            self.delete(*room, index)?;
         }
         let evicted = if next.is_none() { self.evict(eviction, rules, system_s)? } else { 0 };
         Ok((expired.len() as u64 + evicted, next))
@@ -334,7 +364,7 @@ impl<'a> Tables<'a> {
             }
             let index = self.index(room)?;
             if index.exists() && is_idle(&index, self.now(system_s)) {
-                self.replace(room, &index, &RoomUpdate::between(&index, Index::default()))?;
+                self.delete(room, &index)?;
                 evicted += 1;
             }
         }
@@ -350,17 +380,21 @@ impl<'a> Tables<'a> {
         Ok(stored.transpose()?.unwrap_or_default())
     }
 
-    /// Adds the pieces that a room lacks, and renews the room. Returns `false` if the room would be too large.
-    fn add(&mut self, room: &Room) -> Result<bool, Fault> {
+    /// Adds the pieces that a room lacks, and dates the room to `used_s`. Returns `false` if the room would be too large.
+    fn add(&mut self, room: &Room, used_s: u64) -> Result<bool, Fault> {
         let before = self.index(room.key)?;
         let Some(new) = before.lacking(&room.pieces) else { return Ok(false) };
-        let mut after = Index { renewed: self.now(system_s()), ..before.clone() };
+        let mut after = Index { renewed: self.now(used_s), ..before.clone() };
         for Piece { id, bytes } in new {
             self.pieces.insert((room.key, *id), &**bytes)?;
             after.pieces.push(Entry { id: *id, bytes: bytes.len(), upload: 0 });
         }
         self.replace(room.key, &before, &RoomUpdate::between(&before, after))?;
         Ok(true)
+    }
+
+    fn delete(&mut self, room: RoomKey, index: &Index) -> Result<(), Fault> {
+        self.replace(room, index, &RoomUpdate::between(index, Index::default()))
     }
 
     /// Writes a room's next index, and removes the pieces that the index no longer has.

@@ -1,4 +1,4 @@
-//! Access to the stream for the commands `rooms back-up` and `rooms restore`. Nodes may change the stream meanwhile.
+//! Access to the stream for the commands of `seesaw-server rooms`. Nodes may change the stream meanwhile.
 
 use std::iter;
 use std::time::Duration;
@@ -15,7 +15,8 @@ use super::stream::{Stream, Version, new_upload};
 use super::{Settings, history, receipts, setup};
 use crate::kept::error::RoomsError;
 use crate::kept::history::{History, RunId};
-use crate::kept::index::{Entry, Room, RoomKey};
+use crate::kept::index::{Entry, Removal, Room, RoomKey};
+use crate::kept::listing::Listed;
 use crate::kept::receipts::Receipts;
 use crate::kept::time::{Time, system_s};
 
@@ -81,13 +82,29 @@ impl Archive {
         self.runtime.block_on(history::run(&self.stream)).map_err(unusable)
     }
 
+    /// All rooms, in the order of their keys.
+    pub(in crate::kept) fn list(&self) -> Result<Vec<Listed>, RoomsError> {
+        let read = async |key| {
+            let index = self.stream.index(&key).await?.index;
+            Ok(index.exists().then(|| Listed::new(key, &index)))
+        };
+        let rooms = self.keys().map_ok(read).try_buffered(ROOMS);
+        let listing = rooms.try_filter_map(async |room| Ok(room)).try_collect();
+        self.runtime.block_on(listing).map_err(unusable)
+    }
+
+    /// Removes those of `rooms` that have not changed since the stream was opened.
+    pub(in crate::kept) fn remove(&self, rooms: &[RoomKey]) -> Result<Vec<Removal>, RoomsError> {
+        let removals = stream::iter(rooms).map(|room| self.remove_room(room)).buffered(ROOMS);
+        self.runtime.block_on(removals.try_collect()).map_err(unusable)
+    }
+
     /// Iterates over all rooms. Each room is read in a consistent state, but different rooms are read at different
     /// times.
     pub(in crate::kept) fn rooms(&self) -> impl Iterator<Item = Result<Room, RoomsError>> {
-        let listed = stream::iter(0..=u8::MAX).then(|shard| self.stream.list(shard));
-        let keys = listed.map_ok(|rooms| stream::iter(rooms.into_keys().map(Ok))).try_flatten();
         let mut groups = Box::pin(
-            keys.try_chunks(ROOMS)
+            self.keys()
+                .try_chunks(ROOMS)
                 .map_err(|it| it.1)
                 .and_then(|keys| try_join_all(keys.into_iter().map(|key| self.read(key)))),
         );
@@ -144,6 +161,22 @@ impl Archive {
         Ok(receipts)
     }
 
+    fn keys(&self) -> impl futures_util::Stream<Item = Result<RoomKey, Fault>> {
+        let listed = stream::iter(0..=u8::MAX).then(|shard| self.stream.list(shard));
+        listed.map_ok(|rooms| stream::iter(rooms.into_keys().map(Ok))).try_flatten()
+    }
+
+    async fn remove_room(&self, room: &RoomKey) -> Result<Removal, Fault> {
+        let version = self.stream.index(room).await?;
+        if !version.index.exists() {
+            return Ok(Removal::Missing);
+        }
+        if version.sequence > self.sequence || !self.stream.delete_room(room, &version).await? {
+            return Ok(Removal::Changed);
+        }
+        Ok(Removal::Freed(version.index.charge()))
+    }
+
     async fn read(&self, key: RoomKey) -> Result<Room, Fault> {
         let mut reader = Reader::new(&self.stream, key);
         let version = reader.read_all().await?;
@@ -157,7 +190,8 @@ impl Archive {
                 "a room has no list of pieces: either its first change is not confirmed, or the list is lost"
             );
         }
-        Ok(Room { key, pieces: reader.take(&version.index.pieces) })
+        let used_s = version.index.renewed.system_s;
+        Ok(Room { key, used_s, pieces: reader.take(&version.index.pieces) })
     }
 
     /// Adds the pieces that a room lacks or has lost, and renews the room. Returns `false` if it would be too large.

@@ -277,6 +277,36 @@ impl Stream {
         Ok(reserved)
     }
 
+    /// Deletes a room. Returns `false` if the room stays, because it has changed since `version` was read.
+    pub(super) async fn delete_room(
+        &self,
+        room: &RoomKey,
+        version: &Version,
+    ) -> Result<bool, Fault> {
+        // Emptying the room is a change like any other, so it fails if a page opens the room meanwhile.
+        let emptied = match self.replace_index(room, version.sequence, &Index::default()).await {
+            Ok(Some(emptied)) => Some(emptied),
+            Ok(None) => return Ok(false),
+            // A full JetStream takes no message, but still removes one. A newer index has another number, and stays.
+            Err(full @ Fault::Full(_)) => {
+                self.remove(version.sequence).await?;
+                match self.index(room).await?.sequence {
+                    0 => None,
+                    same if same == version.sequence => return Err(full),
+                    _ => return Ok(false),
+                }
+            }
+            Err(fault) => return Err(fault),
+        };
+        for entry in &version.index.pieces {
+            self.remove_piece(room, entry).await?;
+        }
+        if let Some(emptied) = emptied {
+            self.remove(emptied).await?;
+        }
+        Ok(true)
+    }
+
     pub(super) async fn remove_piece(&self, room: &RoomKey, entry: &Entry) -> Result<(), Fault> {
         for subject in self.chunk_subjects(room, entry) {
             self.remove_chunk(&subject).await?;

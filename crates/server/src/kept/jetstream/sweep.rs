@@ -12,7 +12,7 @@ use super::fault::Fault;
 use super::reader::Reader;
 use super::stream::Version;
 use super::{Node, RETRY_INTERVAL};
-use crate::kept::index::{Index, RoomKey};
+use crate::kept::index::RoomKey;
 use crate::kept::time::Time;
 
 /// The time between two sweeps. A sweep lists the whole stream.
@@ -99,15 +99,8 @@ impl<'a> Sweeper<'a> {
 
 /// Deletes a room, unless it has changed since `version` was read.
 pub(super) async fn delete(node: &Node, room: &RoomKey, version: Version) -> Result<(), Fault> {
-    let Node { stream, statistics, .. } = node;
-    let Version { index, sequence, .. } = version;
-    // Emptying the room is a change like any other, so it fails if a page opens the room meanwhile.
-    if let Some(emptied) = stream.replace_index(room, sequence, &Index::default()).await? {
-        statistics.count_expired(index.exists().into());
-        for entry in &index.pieces {
-            stream.remove_piece(room, entry).await?;
-        }
-        stream.remove(emptied).await?;
+    if node.stream.delete_room(room, &version).await? {
+        node.statistics.count_expired(version.index.exists().into());
     }
     Ok(())
 }

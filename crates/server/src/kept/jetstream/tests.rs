@@ -2,11 +2,12 @@
 
 use futures_util::future::try_join_all;
 use harness::Nats;
+use tokio::task::spawn_blocking;
 use tokio::time::Instant;
 
 use super::*;
 use crate::http::health::Readiness;
-use crate::kept::index::{Entry, Index};
+use crate::kept::index::{Entry, Index, Removal};
 use crate::kept::receipts::Receipts;
 use crate::kept::rules::Limits;
 use crate::kept::rules::tests::{DAY_S, LIMITS, at};
@@ -70,6 +71,32 @@ async fn a_stream_that_is_rolled_back_during_a_backup_gets_no_receipt() {
         }
 
         assert_eq!(receipts::read(stream).await.unwrap(), (none, 0));
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn a_room_that_changes_during_a_removal_stays() {
+    with_node(LIMITS, async |Node { stream, .. }| {
+        let rooms = [[1; 32], [2; 32], [3; 32]];
+        let index =
+            Index { renewed: at(0), pieces: vec![Entry { id: [0; 16], bytes: 0, upload: 1 }] };
+        for room in &rooms[..2] {
+            stream.replace_index(room, 0, &index).await.unwrap();
+        }
+        let address = format!("127.0.0.1:{}", stream.client.server_info().port);
+        let nats = NatsConfig { servers: vec![address.parse().unwrap()], realm: "test".to_owned() };
+        let settings = Settings { nats, login: NatsLogin::default(), shape: SHAPE };
+        let archive =
+            spawn_blocking(move || Archive::open(&settings, false)).await.unwrap().unwrap();
+        let read = stream.index(&rooms[1]).await.unwrap();
+
+        stream.replace_index(&rooms[1], read.sequence, &index).await.unwrap();
+        let removals = spawn_blocking(move || archive.remove(&rooms)).await.unwrap().unwrap();
+
+        assert_eq!(removals, [Removal::Freed(index.charge()), Removal::Changed, Removal::Missing]);
+        assert!(!stream.delete_room(&rooms[1], &read).await.unwrap());
+        assert_eq!(stream.index(&rooms[1]).await.unwrap().index, index);
     })
     .await;
 }
