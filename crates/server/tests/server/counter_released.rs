@@ -10,6 +10,7 @@ use tempfile::TempDir;
 
 use crate::counter::{config, json, post};
 use crate::counter_faults::command;
+use crate::kept::backup::unpacked;
 use crate::program::{program, start_with};
 use crate::support::{TestServer, request, within};
 
@@ -129,5 +130,32 @@ async fn released_free_names_and_corrections_open_from_the_store_and_from_its_ex
         assert_eq!(values.collect::<Value>(), expected, "{store}");
         let retired = json(&request(address, "GET", "/counters/page-junk", &[]).await);
         assert_eq!([&retired["p"], &retired["n"]], ["3", "3"]);
+    }
+}
+
+/// `tests/released/0.1.17/README.md` describes these files.
+#[tokio::test]
+async fn a_store_whose_import_has_corrected_counters_back_opens_and_asks_no_more() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let [copied, imported] = ["copied", "imported"].map(|name| folder.path().join(name));
+    fs::write(&copied, unpacked("0.1.17/counter.gz")).expect("it is writable");
+    let [backup, earlier] = ["0.1.17/export.txt", "0.1.17/export-before-loss.txt"]
+        .map(|name| fs::read_to_string(released(name)).expect("it exists"));
+    assert_eq!(command(["counter", "export"], &copied, "").await, (true, backup.clone()));
+    assert!(command(["counter", "import"], &imported, &backup).await.0);
+
+    for path in [copied, imported] {
+        let (succeeded, report) = command(["counter", "import"], &path, &earlier).await;
+        let store = format!("--store={}", path.display());
+        let (_process, address) =
+            start_with(&[&store, "--counters=world,page-*", "--public-list"]).await;
+        let key = [("Idempotency-Key", "fixture-4")];
+        let repeated = request(address, "POST", "/counters/world/increment?amount=7", &key).await;
+
+        assert!(succeeded, "{report}");
+        assert_eq!(json(&repeated)["value"], "27");
+        let pages = json(&request(address, "GET", "/counters?prefix=page-", &[]).await);
+        assert_eq!(pages["counters"].as_array().map(Vec::len), Some(1), "{pages}");
+        assert_eq!(pages["counters"][0]["value"], "1260");
     }
 }

@@ -24,6 +24,8 @@ mod recipes;
 mod regions;
 #[cfg(unix)]
 mod released;
+#[cfg(unix)]
+mod released_receipts;
 mod route;
 
 use std::net::{Ipv4Addr, SocketAddr};
