@@ -53,6 +53,7 @@ async fn the_commands_for_compose_find_the_stores_of_the_container() {
     let [counter, rooms] = [&compose_default("SEESAW_STORE"), "/counts/rooms"]
         .map(|store| machine.path(&store[1..]).display().to_string());
     Node::start(&["--store", &counter, "--keep-rooms", &rooms]).await.kill().await;
+    fs::write(machine.path("junk"), "").expect("it is writable");
     for command in commands(&[COMPOSE]) {
         let (_, arguments) = command.split_once(" server ").expect("it names the service");
         let variables = [("SEESAW_STORE", counter.clone()), ("SEESAW_KEEP_ROOMS", rooms.clone())];
@@ -110,7 +111,49 @@ async fn an_old_state_is_read_and_the_rooms_move_back_while_the_variable_names_n
     }
 
     assert_eq!(Node::start(&[&store("yesterday")]).await.read(1).await, [piece(1, 5)]);
-    assert_eq!(Node::start(&[&file]).await.read(1).await, [piece(2, 5)]);
+    let single = Node::start(&[&file]).await;
+    assert_eq!(single.read(1).await, [piece(2, 5)]);
+
+    assert_eq!(single.put(2, piece(3, 5), &[]).await, None);
+    let forgotten = below(&machine, &commands(&["back-up --nats"])[0]);
+    let outcome = machine.shell(&forgotten.replace("nats.internal:4222", &nats), []).await;
+    assert!(outcome.is_err_and(|error| error.contains("without `--nats`")));
+}
+
+#[tokio::test]
+async fn the_junk_of_a_full_store_is_removed_and_the_earlier_rooms_stay() {
+    let Some(bus) = Bus::start("", "") else { return };
+    for nats in [None, Some(format!("--nats={}", bus.nats.address))] {
+        let machine = machine_with(&["var/lib/seesaw", "var/backups"]);
+        let file = below(&machine, "--keep-rooms /var/lib/seesaw/rooms");
+        let run = async |command: &str| {
+            let script = below(&machine, command).replace(&file, nats.as_ref().unwrap_or(&file));
+            machine.shell(&script, []).await.expect(command);
+        };
+        let options = file.split(' ').chain(nats.as_deref()).chain(["--max-kept-size=100kB"]);
+        let options = Vec::from_iter(options);
+        let nightly = &commands_under("Back up", &["back-up --keep-rooms"])[0];
+        let node = Node::start(&options).await;
+        assert_eq!(node.put(1, piece(1, 5), &[]).await, None);
+        run(nightly).await;
+        assert_eq!(node.put(1, piece(2, 5), &[]).await, None);
+        for room in 2..6 {
+            assert_eq!(node.put(room, piece(1, 22_000), &[]).await, None);
+        }
+        assert!(node.put(1, piece(3, 20_000), &[]).await.is_some());
+        node.kill().await;
+
+        for command in commands_under("Clear a full store", &[]) {
+            if !command.contains(COMPOSE) {
+                run(&command).await;
+            }
+        }
+
+        let node = Node::start(&options).await;
+        assert_eq!(node.read(1).await, [piece(1, 5), piece(2, 5)]);
+        assert_eq!(node.put(1, piece(3, 90_000), &[]).await, None);
+        run(nightly).await;
+    }
 }
 
 #[tokio::test]
