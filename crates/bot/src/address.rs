@@ -4,7 +4,7 @@ use seesaw_protocol::id::Address;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::limits::SIGNAL_LEASE;
 use seesaw_protocol::relay;
-use seesaw_protocol::signalling::KEY;
+use seesaw_protocol::signalling::{CLIENT_VERSION, KEY};
 use seesaw_room::transport::WebRtc;
 use url::Url;
 
@@ -102,6 +102,7 @@ impl GameAddress {
         url.query_pairs_mut()
             .append_pair("id", &address.to_peer_id())
             .append_pair("token", token)
+            .append_pair("version", CLIENT_VERSION)
             .append_pair("lease", &SIGNAL_LEASE.as_secs().to_string())
             .append_pair(relay::PARAMETER, "1");
         url
@@ -135,7 +136,8 @@ mod tests {
             let game = RoomId::from_random(1);
             assert_eq!(address.invitation, Invitation::public(game));
             let socket = address.socket(Address::Host { room: game, index: 0 }, "a b");
-            let expected = format!("{server}&id=000000000001-0&token=a+b&lease=15&relay=1");
+            let expected =
+                format!("{server}&id=000000000001-0&token=a+b&version=1.5.4&lease=15&relay=1");
             assert_eq!(socket.as_str(), expected);
         }
     }

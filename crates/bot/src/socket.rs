@@ -6,7 +6,7 @@ use std::rc::Rc;
 use futures_util::{SinkExt, StreamExt};
 use seesaw_protocol::limits::SIGNAL_BYTES;
 use seesaw_protocol::peer::Channel;
-use seesaw_protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload, SERIALIZATION};
+use seesaw_protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload};
 use seesaw_room::logging::server_text;
 use seesaw_room::transport::Incoming;
 use seesaw_room::transport::limits::SOCKET_BACKLOG_BYTES;
@@ -136,16 +136,8 @@ fn log_close(frame: Option<CloseFrame>) {
     tracing::warn!("a WebSocket to the signalling server closed with code {code}: {meaning}");
 }
 
-/// A message as PeerJS shapes it.
 fn encode(envelope: &Envelope<Payload>) -> String {
-    let mut json = serde_json::to_value(envelope).expect("a message is plain data");
-    if envelope.kind == Kind::Offer {
-        let payload = &mut json["payload"];
-        payload["label"] = payload["connectionId"].clone();
-        payload["reliable"] = true.into();
-        payload["serialization"] = SERIALIZATION.into();
-    }
-    json.to_string()
+    serde_json::to_string(&envelope.as_peerjs()).expect("a message is plain data")
 }
 
 fn decode(text: &str) -> Option<Envelope<Payload>> {

@@ -5,10 +5,13 @@
 
 use alloc::string::String;
 
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// The key that public clients present; `PeerServer`'s default.
 pub const KEY: &str = "peerjs";
+
+/// The `version` in a socket's query: the release of PeerJS whose messages ours resemble.
+pub const CLIENT_VERSION: &str = "1.5.4";
 
 /// The code (RFC 6455 section 7.4.2, private use) with which our server closes a socket whose
 /// client reconnected on another socket with the same id and token. `PeerServer` leaves the old
@@ -34,7 +37,9 @@ pub const TIME_HEADER: &str = "seesaw-time";
 pub enum Kind {
     /// Server to client: the id is registered.
     Open,
-    /// Server to client: another client holds the id.
+    /// Server to client: another client holds the id. PeerJS's public server sends `ID-TAKEOVER` where our server closes
+    /// the socket with [`CLOSE_REPLACED`].
+    #[serde(alias = "ID-TAKEOVER")]
     IdTaken,
     /// Server to client: the connection's parameters are refused.
     Error,
@@ -102,17 +107,77 @@ pub struct Payload {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sdp: Option<Description>,
     /// The ICE candidate, in a candidate message.
-    #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none", serialize_with = "without_nulls")]
     pub candidate: Option<Candidate>,
+    /// The text of a [call or a reply](crate::join_code), in an offer or answer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub metadata: Option<String>,
     /// The server's explanation, in an error. In an offer or answer that restarts ICE, the proof that it is
     /// from the other end of the link ([`prove_restart`](crate::handshake::prove_restart)).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub msg: Option<String>,
 }
 
-/// The value of `serialization` in an offer's payload. PeerJS also sets `reliable`, and sets `label` to the
-/// connection's name. No peer reads these fields, but some servers close the socket if an offer lacks them.
-pub const SERIALIZATION: &str = "raw";
+impl Envelope<Payload> {
+    /// The message in the shape in which PeerJS sends it. Every client must send this shape, because PeerJS's public
+    /// server closes a socket that sends another.
+    #[must_use]
+    pub fn as_peerjs(&self) -> impl Serialize {
+        let is_offer = self.kind == Kind::Offer;
+        let payload = self.payload.as_ref().map(|payload| PeerJsPayload {
+            payload,
+            offer: is_offer.then(|| OfferFields {
+                label: payload.connection_id.as_deref().unwrap_or_default(),
+                reliable: true,
+                serialization: "raw",
+            }),
+        });
+        Envelope { kind: self.kind, src: self.src.clone(), dst: self.dst.clone(), payload }
+    }
+}
+
+#[derive(Serialize)]
+struct PeerJsPayload<'a> {
+    #[serde(flatten)]
+    payload: &'a Payload,
+    #[serde(flatten)]
+    offer: Option<OfferFields<'a>>,
+}
+
+/// The fields that PeerJS adds to an offer. No page reads them.
+#[derive(Serialize)]
+struct OfferFields<'a> {
+    label: &'a str,
+    reliable: bool,
+    serialization: &'static str,
+}
+
+/// Writes a candidate without its absent fields. [`Candidate`] itself can't skip them, because it also travels in
+/// postcard's format, in which fields have no names.
+fn without_nulls<S: Serializer>(
+    candidate: &Option<Candidate>,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    #[derive(Serialize)]
+    #[serde(rename_all = "camelCase")]
+    struct PresentFields<'a> {
+        candidate: &'a str,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        sdp_mid: Option<&'a str>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        sdp_m_line_index: Option<u16>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        username_fragment: Option<&'a str>,
+    }
+
+    let fields = candidate.as_ref().map(|candidate| PresentFields {
+        candidate: &candidate.candidate,
+        sdp_mid: candidate.sdp_mid.as_deref(),
+        sdp_m_line_index: candidate.sdp_m_line_index,
+        username_fragment: candidate.username_fragment.as_deref(),
+    });
+    fields.serialize(serializer)
+}
 
 /// A session description (RFC 8829), as `RTCSessionDescription` is written in JSON.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -96,9 +96,53 @@ fn candidate_message() {
 }
 
 #[test]
+fn a_takeover_at_the_public_server_reads_as_a_taken_id() {
+    let message: Message = serde_json::from_str(r#"{"type":"ID-TAKEOVER"}"#).unwrap();
+
+    assert_eq!(message, Envelope::bare(Kind::IdTaken));
+}
+
+#[test]
+fn a_client_sends_the_fields_of_peerjs_and_no_null() {
+    let sdp = |kind: &str| Some(Description { kind: kind.into(), sdp: "v=0".into() });
+    let candidate = Some(Candidate { candidate: "candidate:1".into(), ..Candidate::default() });
+    for (kind, payload, expected) in [
+        (
+            Kind::Offer,
+            Payload { sdp: sdp("offer"), metadata: Some("which".into()), ..data() },
+            concat!(
+                r#""sdp":{"type":"offer","sdp":"v=0"},"metadata":"which","#,
+                r#""label":"dc_1","reliable":true,"serialization":"raw"}}"#
+            ),
+        ),
+        (
+            Kind::Answer,
+            Payload { sdp: sdp("answer"), ..data() },
+            r#""sdp":{"type":"answer","sdp":"v=0"}}}"#,
+        ),
+        (
+            Kind::Candidate,
+            Payload { candidate, ..data() },
+            r#""candidate":{"candidate":"candidate:1"}}}"#,
+        ),
+    ] {
+        let message = Envelope { src: None, ..envelope(kind, "", "host", Some(payload)) };
+
+        let text = serde_json::to_string(&message.as_peerjs()).unwrap();
+
+        let start = r#""dst":"host","payload":{"type":"data","connectionId":"dc_1","#;
+        assert_eq!(text.split_once(start).unwrap().1, expected);
+        assert_eq!(serde_json::from_str::<Message>(&text).unwrap(), message);
+    }
+
+    let heartbeat = Message::bare(Kind::Heartbeat);
+    assert_eq!(serde_json::to_string(&heartbeat.as_peerjs()).unwrap(), r#"{"type":"HEARTBEAT"}"#);
+}
+
+#[test]
 fn unknown_fields_of_peerjs_are_ignored() {
     let text = r#"{"type":"OFFER","dst":"host","extra":[1],"payload":{"label":"dc_1",
-        "metadata":{"a":null},"reliable":false,"serialization":"binary","type":"data",
+        "options":{"a":null},"reliable":false,"serialization":"binary","type":"data",
         "connectionId":"dc_1","sdp":{"sdp":"v=0","type":"offer"},"browser":"chrome"}}"#;
     let message: Message = serde_json::from_str(text).expect("an offer of PeerJS is readable");
     let sdp = Some(Description { kind: "offer".into(), sdp: "v=0".into() });

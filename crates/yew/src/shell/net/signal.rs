@@ -1,30 +1,11 @@
 //! Signalling messages as text, in the form that PeerJS gives them.
 
-use seesaw_protocol::signalling::{Envelope, Kind, Payload, SERIALIZATION};
-use serde::Serialize;
+use seesaw_protocol::signalling::{Envelope, Payload};
 use serde_json::value::RawValue;
 
-/// The payload of an offer, with the fields that some servers insist on.
-#[derive(Serialize)]
-struct Offer<'a> {
-    #[serde(flatten)]
-    payload: &'a Payload,
-    label: Option<&'a str>,
-    reliable: bool,
-    serialization: &'static str,
-}
-
-/// Writes a message as JSON. An offer gets the additional fields of [`Offer`].
+/// Writes a message as JSON.
 pub(super) fn encode(envelope: &Envelope<Payload>) -> String {
-    let text = match envelope.clone() {
-        Envelope { kind: kind @ Kind::Offer, src, dst, payload: Some(ref payload) } => {
-            let label = payload.connection_id.as_deref();
-            let offer = Offer { payload, label, reliable: true, serialization: SERIALIZATION };
-            serde_json::to_string(&Envelope { kind, src, dst, payload: Some(offer) })
-        }
-        other => serde_json::to_string(&other),
-    };
-    text.expect("a message is plain data")
+    serde_json::to_string(&envelope.as_peerjs()).expect("a message is plain data")
 }
 
 /// Parses a signalling message, or returns `None` if the text is not one. The caller then gives up the socket. A
@@ -38,6 +19,8 @@ pub(super) fn decode(text: &str) -> Option<Envelope<Payload>> {
 
 #[cfg(test)]
 mod tests {
+    use seesaw_protocol::signalling::Kind;
+
     use super::*;
 
     #[test]
