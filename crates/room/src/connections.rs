@@ -27,6 +27,7 @@ use crate::input::{LinkId, SocketId};
 use crate::limits;
 use crate::outbox::Outbox;
 use crate::output::Command;
+use crate::server_traits::Echoes;
 use crate::state::RoomState;
 use crate::token_bucket::TokenBucket;
 pub(crate) use close_cause::CloseCause;
@@ -246,6 +247,18 @@ impl Connections {
         self.signalling.handle_closed(now, socket);
     }
 
+    pub(crate) const fn echoes(&self) -> Echoes {
+        self.signalling.echoes()
+    }
+
+    pub(crate) const fn record_foreign_server(&mut self) {
+        self.signalling.record_foreign_server();
+    }
+
+    pub(crate) fn handle_new_network(&mut self, now: Instant, socket: SocketId) {
+        self.signalling.replace_if_untestable(now, socket);
+    }
+
     /// Extends all timeouts by a span in which this page was stalled.
     pub(crate) fn extend_deadlines(&mut self, span: Duration) {
         self.signalling.extend_deadlines(span);
@@ -254,10 +267,8 @@ impl Connections {
         }
     }
 
-    /// Handles a sleep of the page: the server's silence proves nothing, but the host address may have been lost.
-    pub(crate) fn handle_sleep(&mut self, now: Instant) {
-        self.signalling.reset_silence();
-        self.signalling.recheck_host_address(now);
+    pub(crate) fn handle_sleep(&mut self, now: Instant, was_brief: bool) {
+        self.signalling.handle_sleep(now, was_brief);
     }
 
     /// Opens closed sockets at once, and tests the others.

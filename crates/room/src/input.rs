@@ -33,6 +33,13 @@ pub enum Input {
         /// The socket.
         socket: SocketId,
     },
+    /// The socket that is being opened leads to another site than the page's, so the server may be somebody else's.
+    ForeignServer,
+    /// The browser has reported a new network, in which a socket may be dead and still seem open.
+    NetworkChanged {
+        /// The socket.
+        socket: SocketId,
+    },
     /// The description that [`Command::MakeOffer`] or [`Command::MakeAnswer`] asked for was made and
     /// is set as the local description of the link. The session sends it to the peer, followed by
     /// the candidates that were gathered before.

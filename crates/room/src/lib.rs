@@ -95,6 +95,7 @@ mod peers;
 mod persistence;
 mod role;
 mod room;
+mod server_traits;
 mod session;
 pub mod shared;
 mod stall;
@@ -137,6 +138,7 @@ pub use {
 #[doc(hidden)]
 pub use {
     persistence::Saved,
+    server_traits::{Echoes, ServerTraits},
     stall::StallDetector,
     statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics},
     token_bucket::TokenBucket,

@@ -21,6 +21,11 @@ pub struct Rate {
 /// whose network returns should be back within a few seconds.
 pub const BACKOFF: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(4));
 
+/// The longest delay before any socket to somebody else's server is reopened. PeerJS's public server refuses an IP
+/// address that opens many sockets, and the players in one home share an address. The cost is that a player may wait
+/// this long after an outage that the browser has not reported.
+pub const FOREIGN_BACKOFF: Duration = Duration::from_secs(30);
+
 /// How soon a player whose address at the signalling server was taken asks for it again.
 pub const TAKEN_RETRY: Duration = Duration::from_secs(5);
 

@@ -205,6 +205,8 @@ impl Room {
                 }
             }
             Input::SocketClosed { socket } => self.connections.handle_socket_closed(now, socket),
+            Input::ForeignServer => self.connections.record_foreign_server(),
+            Input::NetworkChanged { socket } => self.connections.handle_new_network(now, socket),
             Input::Described { link, description } => {
                 self.connections.handle_described(link, description, out);
             }
@@ -255,7 +257,7 @@ impl Room {
             self.clock.resample();
         }
         if timing.has_slept {
-            self.connections.handle_sleep(now);
+            self.connections.handle_sleep(now, self.page.was_last_sleep_brief());
             self.elect(app, election::Input::Slept);
         }
         if timing.was_away {

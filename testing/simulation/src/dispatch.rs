@@ -56,6 +56,8 @@ pub(crate) fn dispatch(world: &mut impl Shell, faults: &mut Faults, event: Event
         Event::SocketGone { socket } => return signalling.gone(env, socket),
         Event::ToServer { socket } => return signalling.arrives_at_server(env, socket),
         Event::ToPage { socket } => signalling.arrives_at_page(env, socket),
+        Event::SocketIsForeign { socket } => signalling.report_foreign(socket),
+        Event::MissEnds { socket } => return signalling.end_miss(env, socket),
         Event::ServerWake { ticket } => return signalling.wake(env, ticket),
     };
     world.deliver(delivery);

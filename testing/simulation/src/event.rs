@@ -55,6 +55,10 @@ pub(crate) enum Event {
     SocketFails { socket: SocketNo },
     /// A page gives up a socket, if its path has been cut ever since `epoch`.
     SocketStale { socket: SocketNo, epoch: u32 },
+    /// A page learns that a socket leads to another site.
+    SocketIsForeign { socket: SocketNo },
+    /// The public server is done with a socket's message to an absent id.
+    MissEnds { socket: SocketNo },
     /// The server's alarm goes off.
     ServerWake { ticket: u64 },
 

@@ -55,6 +55,8 @@ mod phase;
 mod pipe;
 mod plan;
 mod program;
+#[cfg(test)]
+mod public_server_tests;
 mod queue;
 mod report;
 mod scene;

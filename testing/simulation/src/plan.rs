@@ -25,6 +25,8 @@ pub(crate) struct Plan {
     pub(crate) matches: u16,
     pub(crate) broker: broker::Config,
     pub(crate) has_relay: bool,
+    /// `Some` if the server behaves like PeerJS's public one, which has no relay.
+    pub(crate) public_server: Option<OwnMessages>,
     /// Whether no host ends the match early.
     pub(crate) is_played_out: bool,
     /// Whether the host never hands over, closes the door or replaces the invitation.
@@ -32,6 +34,18 @@ pub(crate) struct Plan {
     /// Until then, the users wait in the lobby for a friend, and use no control.
     pub(crate) waits_until: Moment,
     pub(crate) faults: Vec<Fault>,
+}
+
+/// What PeerJS's public server does with a page's message to itself. Nobody has measured it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum OwnMessages {
+    Delivered,
+    Dropped,
+    CloseSocket,
+}
+
+impl OwnMessages {
+    pub(crate) const ALL: [Self; 3] = [Self::Delivered, Self::Dropped, Self::CloseSocket];
 }
 
 /// A player with a machine and a user.
@@ -67,6 +81,7 @@ impl Plan {
             matches,
             broker,
             has_relay: false,
+            public_server: None,
             is_played_out: false,
             keeps_host: false,
             waits_until: Moment::default(),
@@ -76,7 +91,7 @@ impl Plan {
 
     /// The plan of a seed with every kind of path and fault.
     pub(crate) fn with_everything(rng: &mut Rng, seed: u64) -> Self {
-        let plan = Self::new(rng).with_paths(seed).with_fast_players(seed);
+        let plan = Self::new(rng).with_paths(seed).with_any_server(seed).with_fast_players(seed);
         let plan = plan.with_late_outages(seed).with_stalled_pages(seed);
         plan.with_sharing_host(seed).with_bottlenecks(seed).with_threats_to_results(seed)
     }
@@ -156,6 +171,7 @@ impl Plan {
             matches: 1,
             broker: broker(rng),
             has_relay: true,
+            public_server: None,
             is_played_out: true,
             keeps_host: false,
             waits_until: Moment::default(),
@@ -188,6 +204,29 @@ impl Plan {
             self.faults.push(Fault { when, victim, kind: path_fault(rng) });
         }
         self
+    }
+
+    /// The same plan. Half of the runs without a relay are at the public server, and in a third of those a machine also
+    /// changes its network. These draws have a stream of their own too.
+    pub(crate) fn with_any_server(mut self, seed: u64) -> Self {
+        let rng = &mut Rng::new(seed.rotate_left(56) ^ 1 << 57);
+        if self.has_relay || rng.percent(50) {
+            return self;
+        }
+        if rng.percent(33) {
+            let kind = FaultKind::Move { is_noticed: rng.percent(50) };
+            let victim = victim(rng, self.players.len());
+            self.faults.push(Fault { when: when(rng), victim, kind });
+        }
+        self.at_public_server(rng.pick(&OwnMessages::ALL))
+    }
+
+    /// The same plan at a server that behaves like PeerJS's public one.
+    pub(crate) fn at_public_server(mut self, own_messages: OwnMessages) -> Self {
+        // That server grants no leases, and has been seen to keep a silent socket for this long.
+        self.broker.alive_timeout = Duration::from_secs(75);
+        self.broker.min_lease = self.broker.alive_timeout;
+        Self { has_relay: false, public_server: Some(own_messages), ..self }
     }
 
     /// The same plan. In a fifth of the runs one or two pages also freeze for seconds just before the end of the first

@@ -62,7 +62,7 @@ impl<P: Program> Scene<P> {
             game,
             env: Environment::new(network, rng, verbose),
             connections: Connections::new(tabs.len()),
-            signalling: Signalling::new(tabs.len(), plan.broker.clone(), plan.has_relay),
+            signalling: Signalling::new(&plan),
             ledger: P::Ledger::default(),
             failure: None,
             tabs,

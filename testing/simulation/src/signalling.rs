@@ -1,4 +1,7 @@
-//! The signalling server, which is the real [`broker`] with its relay, and the sockets between it and the pages.
+//! The signalling server, which is the real [`broker`] with its relay, and the sockets between it and the pages. In
+//! some runs the server behaves like PeerJS's [`public`] one.
+
+mod public;
 
 use core::net::{IpAddr, Ipv4Addr};
 use core::ops::{Index, IndexMut};
@@ -18,6 +21,7 @@ use crate::event::{Delivery, Event};
 use crate::ids::{SocketNo, TabId};
 use crate::paths::Reach;
 use crate::pipe::Pipe;
+use crate::plan::{OwnMessages, Plan};
 use crate::program::Program;
 use crate::tab::Tab;
 use crate::time::Moment;
@@ -36,6 +40,8 @@ const BARE_BYTES: usize = 64;
 #[derive(Debug)]
 pub(crate) struct Signalling {
     server: Server,
+    /// As in the [`Plan`].
+    public: Option<OwnMessages>,
     sockets: Sockets,
     /// For each tab, the sockets that its page holds.
     held: Vec<BTreeMap<SocketId, SocketNo>>,
@@ -67,6 +73,7 @@ struct Socket {
     is_severed: bool,
     to_server: Pipe<FromPage>,
     to_page: Pipe<FromServer>,
+    backlog: public::Backlog,
 }
 
 #[derive(Debug)]
@@ -133,9 +140,13 @@ const fn broker_id(socket: SocketNo) -> broker::SocketId {
 
 /// Questions, which change nothing.
 impl Signalling {
-    pub(crate) fn new(tabs: usize, config: broker::Config, has_relay: bool) -> Self {
-        let held = vec![BTreeMap::new(); tabs];
-        Self { server: Server::new(config, has_relay), sockets: Sockets::default(), held }
+    pub(crate) fn new(plan: &Plan) -> Self {
+        Self {
+            server: Server::new(plan.broker.clone(), plan.has_relay),
+            public: plan.public_server,
+            sockets: Sockets::default(),
+            held: vec![BTreeMap::new(); plan.players.len()],
+        }
     }
 
     /// Whether the page in a tab could use the relay now.
@@ -149,9 +160,15 @@ impl Signalling {
         let last_of = |socket: &Socket| {
             let to_server = (socket.to_server.len() > 0).then(|| socket.to_server.last());
             let to_page = (socket.to_page.len() > 0).then(|| socket.to_page.last());
-            to_server.max(to_page)
+            to_server.max(to_page).max(socket.backlog.done_at())
         };
         self.sockets.0.iter().filter_map(last_of).max().unwrap_or_default()
+    }
+
+    /// How many sockets all pages have opened so far.
+    #[cfg(test)]
+    pub(crate) const fn opened(&self) -> usize {
+        self.sockets.0.len()
     }
 
     /// How many sockets a tab's page holds.
@@ -193,13 +210,19 @@ impl Signalling {
             is_severed: false,
             to_server: Pipe::default(),
             to_page: Pipe::default(),
+            backlog: public::Backlog::default(),
         };
         self.sockets.0.push(new);
         self.held[tab.index()].insert(id, socket);
+        let mut opening = Duration::ZERO;
+        if self.public.is_some() {
+            env.queue.after(Duration::ZERO, Event::SocketIsForeign { socket });
+            opening = env.rng.millis(public::OPENING_MS.0, public::OPENING_MS.1);
+        }
         if self.server.is_up && reaches_server(env, tab) {
             let server = env.network.server();
             let round_trip = env.network.delay(tab, server) + env.network.delay(server, tab);
-            let at = env.now() + round_trip * 2;
+            let at = env.now() + round_trip * 2 + opening;
             self.sockets[socket].to_server.not_before(at);
             env.queue.at(at, Event::SocketOpens { socket });
         } else {
@@ -272,6 +295,27 @@ impl Signalling {
         for &socket in self.held[tab.index()].values() {
             self.sockets[socket].is_severed = true;
         }
+    }
+
+    /// TCP gives up a tab's dead sockets. Only a page that gets no echoes has to wait for that, so only its sockets
+    /// end: any other page must notice them by itself. Returns the longest time that this takes.
+    pub(crate) fn time_out_unprobed(&self, env: &mut Environment, tab: TabId) -> Duration {
+        let mut longest = Duration::ZERO;
+        if matches!(self.public, None | Some(OwnMessages::Delivered)) {
+            return longest;
+        }
+        for &socket in self.held[tab.index()].values() {
+            let span = env.rng.millis(8_000, 40_000);
+            env.queue.after(span, Event::SocketFails { socket });
+            longest = longest.max(span);
+        }
+        longest
+    }
+
+    /// The browser tells the page that a socket leads to another site.
+    pub(crate) fn report_foreign(&self, socket: SocketNo) -> Option<Delivery> {
+        let Socket { tab, is_held, .. } = self.sockets[socket];
+        is_held.then(|| Delivery::new(tab, Input::ForeignServer))
     }
 
     /// The page notices that a socket cannot be opened, or is broken.
@@ -369,9 +413,13 @@ impl Signalling {
         }
         let Some(message) = self.sockets[socket].to_server.arrive() else { return };
         let is_severed = self.sockets[socket].is_severed;
-        let socket = broker_id(socket);
+        let number = socket;
+        let socket = broker_id(number);
         match message {
             _ if is_severed || !self.server.sockets.contains_key(&socket) => {}
+            FromPage::Message(message) if self.public.is_some() => {
+                self.receive_at_public_server(env, number, *message);
+            }
             FromPage::Message(message) => {
                 let bytes = approximate_bytes(&message);
                 self.pass_to_broker(

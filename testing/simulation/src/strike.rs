@@ -59,7 +59,9 @@ pub(crate) fn repair(world: &mut impl Shell, faults: &mut Faults, repair: &Repai
         }
         Repair::Heal { ref cuts, notified } => {
             world.scene_mut().heal(cuts);
-            world.deliver(notified.map(|tab| Delivery::new(tab, Input::Resumed)));
+            if let Some(tab) = notified {
+                report_new_network(world, tab);
+            }
         }
         Repair::Server => world.scene_mut().signalling.start_server(),
         Repair::Drain(tab) => {
@@ -294,10 +296,13 @@ impl<W: Shell> Strike<'_, W> {
         let Scene { env, connections, signalling, .. } = self.world.scene_mut();
         connections.sever(env, tab);
         signalling.sever(tab);
+        let mut noticed_after = DEAD_SOCKETS_NOTICED;
         if is_noticed {
-            self.world.deliver(Delivery::new(tab, Input::Resumed));
+            report_new_network(self.world, tab);
+        } else {
+            noticed_after = noticed_after.max(signalling.time_out_unprobed(env, tab));
         }
-        self.repair_after(DEAD_SOCKETS_NOTICED, Repair::Heal { cuts: Vec::new(), notified: None })
+        self.repair_after(noticed_after, Repair::Heal { cuts: Vec::new(), notified: None })
     }
 
     fn cut_one_way(&mut self, tab: TabId, to: usize, span: Duration) -> bool {
@@ -326,5 +331,14 @@ impl<W: Shell> Strike<'_, W> {
         let Scene { env, plan, .. } = self.world.scene_mut();
         env.network.set_quality(Quality { loss_ppm: percent * 10_000, ..plan.quality });
         self.repair_after(span, Repair::Loss)
+    }
+}
+
+/// The browser tells a page and each of its sockets that it is online in a new network.
+fn report_new_network(world: &mut impl Shell, tab: TabId) {
+    let sockets: Vec<_> = world.scene().signalling.sockets(tab).collect();
+    world.deliver(Delivery::new(tab, Input::Resumed));
+    for socket in sockets {
+        world.deliver(Delivery::new(tab, Input::NetworkChanged { socket }));
     }
 }

@@ -129,6 +129,7 @@ impl Connections {
                 for candidate in link.negotiation_mut().record_answer() {
                     out.command(Command::TakeCandidate { link: id, candidate });
                 }
+                link.send_candidates(out);
                 return Some(Event::Answered(id));
             }
             (Kind::Candidate, Some((&id, link))) => {
@@ -242,16 +243,14 @@ impl Connections {
         let kind = if link.is_offerer() { Kind::Offer } else { Kind::Answer };
         let payload = Payload { sdp: Some(description), msg: restart_proof, ..Payload::default() };
         out.command(link.signal(kind, payload));
-        for candidate in link.negotiation_mut().record_description_sent() {
-            out.command(link.signal_candidate(candidate));
-        }
+        link.negotiation_mut().record_description_sent();
+        link.send_candidates(out);
     }
 
-    /// Sends a local candidate to the peer at once (RFC 8838), or buffers it until the description has been sent.
+    /// Sends a local candidate to the peer at once (RFC 8838), unless the negotiation holds it back.
     pub(crate) fn handle_gathered(&mut self, id: LinkId, candidate: Candidate, out: &mut Outbox) {
         let Some(link) = self.links.get_mut(&id) else { return };
-        if let Some(candidate) = link.negotiation_mut().handle_own_candidate(candidate) {
-            out.command(link.signal_candidate(candidate));
-        }
+        link.negotiation_mut().queue_own_candidate(candidate);
+        link.send_candidates(out);
     }
 }

@@ -9,12 +9,13 @@ use seesaw_protocol::handshake::{
     PartHash, Side, hash_description, number_of_restart, prove_restart,
 };
 use seesaw_protocol::id::{Address, PlayerId};
-use seesaw_protocol::signalling::{Candidate, Envelope, Kind, Payload};
+use seesaw_protocol::signalling::{Envelope, Kind, Payload};
 use seesaw_protocol::time::Instant;
 
 use super::negotiation::Negotiation;
 use crate::input::SocketId;
 use crate::limits;
+use crate::outbox::Outbox;
 use crate::output::Command;
 
 /// What ties a handshake to one connection.
@@ -90,6 +91,11 @@ impl Link {
         connection: String,
         now: Instant,
     ) -> Self {
+        let negotiation = match address {
+            // A host has a further address only while a vanished host occupies the first.
+            Address::Host { index: 1.., .. } => Negotiation::speculative(),
+            _ => Negotiation::new(side == Side::Answerer),
+        };
         Self {
             address,
             socket,
@@ -101,7 +107,7 @@ impl Link {
             is_open: false,
             restart_key: None,
             restarts: 0,
-            negotiation: Negotiation::new(side == Side::Answerer),
+            negotiation,
             restarted_for: None,
         }
     }
@@ -144,10 +150,12 @@ impl Link {
         Command::Signal { socket: self.socket, envelope }
     }
 
-    /// A message with a candidate of this side.
-    pub(super) fn signal_candidate(&self, candidate: Candidate) -> Command {
-        let payload = Payload { candidate: Some(candidate), ..Payload::default() };
-        self.signal(Kind::Candidate, payload)
+    /// Sends the candidates of this side that need not wait any longer.
+    pub(super) fn send_candidates(&mut self, out: &mut Outbox) {
+        for candidate in self.negotiation.take_own_candidates() {
+            let payload = Payload { candidate: Some(candidate), ..Payload::default() };
+            out.command(self.signal(Kind::Candidate, payload));
+        }
     }
 }
 
@@ -290,6 +298,7 @@ impl Link {
 mod tests {
     use seesaw_proof::hash::Purpose;
     use seesaw_protocol::id::RoomId;
+    use seesaw_protocol::signalling::Candidate;
 
     use super::*;
 
@@ -352,9 +361,10 @@ mod tests {
             sdp_m_line_index: None,
             username_fragment: None,
         };
+        answerer.negotiation_mut().queue_own_candidate(path);
         assert_eq!(
-            answerer.negotiation_mut().handle_own_candidate(path),
-            None,
+            answerer.negotiation_mut().take_own_candidates(),
+            [],
             "it waits for the new answer"
         );
     }

@@ -3,7 +3,8 @@
 //! This is the one place that holds candidates back. A candidate of this side must not reach the peer
 //! before this side's description, and a remote candidate must not be added before the remote
 //! description is set; see [`Input::Gathered`](crate::Input::Gathered) and
-//! [`Command::TakeCandidate`](crate::Command::TakeCandidate).
+//! [`Command::TakeCandidate`](crate::Command::TakeCandidate). An offer to an address that is probably empty holds its
+//! candidates back until it is answered.
 
 use alloc::vec::Vec;
 
@@ -18,7 +19,9 @@ pub(crate) struct Negotiation {
     is_described: bool,
     /// Whether the remote description is known.
     is_answered: bool,
-    /// This side's candidates, which wait for its description.
+    /// Whether this side's candidates also wait for the remote description.
+    is_speculative: bool,
+    /// This side's candidates that may not be sent yet.
     own: Vec<Candidate>,
     /// Remote candidates that wait for the remote description.
     remote: Vec<Candidate>,
@@ -43,29 +46,38 @@ impl Negotiation {
         Self {
             is_described: false,
             is_answered,
+            is_speculative: false,
             own: Vec::new(),
             remote: Vec::new(),
             remote_count: 0,
         }
     }
 
+    /// Starts an exchange with an address that is probably empty. At PeerJS's public server, each message to such an
+    /// address delays the socket's later messages by about 0.4 s.
+    pub(crate) fn speculative() -> Self {
+        Self { is_speculative: true, ..Self::new(false) }
+    }
+
     pub(crate) fn is_answered(&self) -> bool {
         self.is_answered
     }
 
-    /// Records that this side's description was sent. Returns the candidates that may follow it now.
-    pub(crate) fn record_description_sent(&mut self) -> Vec<Candidate> {
+    pub(crate) const fn record_description_sent(&mut self) {
         self.is_described = true;
-        core::mem::take(&mut self.own)
     }
 
-    /// Returns a candidate of this side if it may be sent now, and keeps it otherwise.
-    pub(crate) fn handle_own_candidate(&mut self, candidate: Candidate) -> Option<Candidate> {
-        if self.is_described {
-            return Some(candidate);
-        }
+    pub(crate) fn queue_own_candidate(&mut self, candidate: Candidate) {
         self.own.push(candidate);
-        None
+    }
+
+    /// Takes the candidates of this side that may be sent now.
+    pub(crate) fn take_own_candidates(&mut self) -> Vec<Candidate> {
+        let awaits_answer = self.is_speculative && !self.is_answered;
+        if !self.is_described || awaits_answer {
+            return Vec::new();
+        }
+        core::mem::take(&mut self.own)
     }
 
     /// Records that the peer's answer has arrived. Returns the candidates that may be added after it.
@@ -103,9 +115,12 @@ mod tests {
         };
         let mut negotiation = Negotiation::new(false);
 
-        assert_eq!(negotiation.handle_own_candidate(candidate("own")), None);
-        assert_eq!(negotiation.record_description_sent(), [candidate("own")]);
-        assert_eq!(negotiation.handle_own_candidate(candidate("late")), Some(candidate("late")));
+        negotiation.queue_own_candidate(candidate("own"));
+        assert_eq!(negotiation.take_own_candidates(), []);
+        negotiation.record_description_sent();
+        assert_eq!(negotiation.take_own_candidates(), [candidate("own")]);
+        negotiation.queue_own_candidate(candidate("late"));
+        assert_eq!(negotiation.take_own_candidates(), [candidate("late")]);
 
         assert!(matches!(
             negotiation.handle_remote_candidate(candidate("theirs")),

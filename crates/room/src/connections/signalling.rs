@@ -20,6 +20,7 @@ use crate::input::SocketId;
 use crate::limits;
 use crate::logging::{Log, server_text};
 use crate::output::Command;
+use crate::server_traits::Echoes;
 use host::HostSockets;
 pub(super) use socket::SIGN_OF_LIFE;
 use socket::{Client, Socket};
@@ -34,7 +35,7 @@ pub(crate) enum ServerEvent {
     /// that seemed open, the messages in flight on the old socket are lost.
     Registered { replaces_open_socket: bool },
     /// The server says that another client has registered this player's own address. It is asked for
-    /// again after [`limits::TAKEN_RETRY`].
+    /// again after [`limits::TAKEN_RETRY`] or more.
     AddressTaken,
     /// Another host is registered at the host address with this index, or was lately. The session
     /// should connect with it.
@@ -116,6 +117,14 @@ impl Signalling {
         self.failures
     }
 
+    pub(crate) const fn echoes(&self) -> Echoes {
+        self.client.server.echoes()
+    }
+
+    pub(crate) const fn record_foreign_server(&mut self) {
+        self.client.server.record_other_site();
+    }
+
     /// Whether the socket is open or being opened.
     pub(crate) fn has_socket(&self, id: SocketId) -> bool {
         self.sockets().any(|socket| socket.id == id)
@@ -188,17 +197,36 @@ impl Signalling {
         }
     }
 
-    /// After a late wake-up, treats every socket as alive: silence during sleep proves nothing.
-    pub(crate) fn reset_silence(&mut self) {
+    /// Handles a sleep of the page. The server's silence in that time proves nothing, but the sockets may have died, and
+    /// the server may have given the host address to another host.
+    pub(crate) fn handle_sleep(&mut self, now: Instant, was_brief: bool) {
         for socket in self.sockets_mut() {
             socket.end_silence();
         }
-    }
-
-    /// Checks the host address again after a sleep, in which the server may have given it to another host.
-    pub(crate) fn recheck_host_address(&mut self, now: Instant) {
+        if was_brief && self.client.server.trusts_open() {
+            // Checking would take new sockets, and no server gives a client up so soon.
+            return;
+        }
         if let Some(host) = &mut self.host {
             host.recheck_address(now);
+        }
+        let ids: Vec<_> = self.sockets().map(|socket| socket.id).collect();
+        for id in ids {
+            self.replace_if_untestable(now, id);
+        }
+    }
+
+    /// Replaces a socket that may be dead, unless an echo or a missing `OPEN` is going to show whether it is.
+    pub(crate) fn replace_if_untestable(&mut self, now: Instant, id: SocketId) {
+        if !self.is_registered(id) || !self.client.server.trusts_open() {
+            return;
+        }
+        self.client.close(id);
+        if self.own_socket() == Some(id) {
+            self.open_own_socket(now);
+        } else if let Some(host) = &mut self.host {
+            host.handle_closed(now, id, &mut self.client);
+            host.retry_now(now);
         }
     }
 
@@ -209,10 +237,7 @@ impl Signalling {
         id: SocketId,
         envelope: Envelope<Payload>,
     ) -> ServerEvent {
-        for socket in self.sockets_mut().filter(|socket| socket.id == id) {
-            socket.end_silence();
-        }
-
+        self.record_message(id, &envelope);
         match envelope.kind {
             Kind::Open => {
                 // When the transport replaces a stalled socket, the session sees only a second `OPEN`.
@@ -235,6 +260,7 @@ impl Signalling {
                     ),
                 );
                 self.client.close(id);
+                self.record_failed_probe(now, id);
                 self.forget_socket(now, id);
                 ServerEvent::Nothing
             }
@@ -247,12 +273,38 @@ impl Signalling {
         }
     }
 
+    /// Records what a message shows about its socket and about the server.
+    fn record_message(&mut self, id: SocketId, envelope: &Envelope<Payload>) {
+        self.client.server.record_message(envelope);
+        let sender = envelope.src.as_ref().and_then(|sender| sender.parse().ok());
+        let Some(socket) = self.sockets_mut().find(|socket| socket.id == id) else { return };
+        socket.end_silence();
+        socket.is_registered |= envelope.kind == Kind::Open || envelope.src.is_some();
+        if envelope.kind == Kind::Candidate && sender == Some(socket.address) {
+            self.client.server.record_echoes(Echoes::Work);
+        }
+    }
+
+    fn is_registered(&self, id: SocketId) -> bool {
+        self.sockets().any(|socket| socket.id == id && socket.is_registered)
+    }
+
+    /// Records that a socket has ended or timed out. If it was registered and no echo has ever come, the server is
+    /// taken to return none.
+    fn record_failed_probe(&mut self, now: Instant, id: SocketId) {
+        if self.is_registered(id) && self.echoes() == Echoes::Unknown {
+            self.client.server.record_echoes(Echoes::Missing);
+            self.log.info(now, format_args!("the server does not return a page's own messages"));
+        }
+    }
+
     /// Handles the shell's report that a socket was closed or could not be opened.
     pub(crate) fn handle_closed(&mut self, now: Instant, id: SocketId) {
         // Only the shell knows why an attempt has failed, so the shell logs the attempts.
         if self.own_socket() == Some(id) && self.is_open() {
             self.log.warn(now, format_args!("lost the signalling server; reconnecting"));
         }
+        self.record_failed_probe(now, id);
         self.forget_socket(now, id);
     }
 
@@ -284,38 +336,41 @@ impl Signalling {
 
     /// Sends the heartbeats that are due, and closes the sockets that are lost.
     fn send_heartbeats(&mut self, now: Instant) {
-        let mut alive = Vec::new();
-        let mut silent = Vec::new();
+        let mut due = Vec::new();
         for socket in self.sockets_mut().filter(|socket| socket.heartbeat_at <= now) {
-            let is_alive = socket.record_heartbeat(now);
-            if is_alive {
-                alive.push((socket.id, socket.address));
-            } else {
-                silent.push(socket.id);
-            }
+            let was_heard = socket.record_heartbeat(now);
+            due.push((socket.clone(), was_heard));
         }
 
-        for (socket, address) in alive {
-            self.record_stable(socket);
-            self.client.send_heartbeat(socket, address);
-        }
-        for socket in silent {
-            if self.own_socket() == Some(socket) {
-                let cause = if self.is_open() {
-                    "the server no longer answers heartbeats"
-                } else {
-                    "it got no answer while opening"
-                };
-                self.log.warn(now, format_args!("signalling socket timed out: {cause}"));
-            } else if !self.is_for_beacons(socket) {
-                self.log.warn(
-                    now,
-                    format_args!("the socket on which newcomers reach this host timed out"),
-                );
+        for (socket, was_heard) in due {
+            if !was_heard {
+                self.record_failed_probe(now, socket.id);
             }
-            self.client.close(socket);
-            self.forget_socket(now, socket);
+            let is_trusted = socket.is_registered && self.client.server.trusts_open();
+            if was_heard || is_trusted {
+                self.record_stable(socket.id);
+                self.client.send_heartbeat(&socket);
+            } else {
+                self.time_out(now, socket.id);
+            }
         }
+    }
+
+    /// Closes a socket on which the server has stayed silent.
+    fn time_out(&mut self, now: Instant, id: SocketId) {
+        if self.own_socket() == Some(id) {
+            let cause = if self.is_open() {
+                "the server no longer answers heartbeats"
+            } else {
+                "it got no answer while opening"
+            };
+            self.log.warn(now, format_args!("signalling socket timed out: {cause}"));
+        } else if !self.is_for_beacons(id) {
+            self.log
+                .warn(now, format_args!("the socket on which newcomers reach this host timed out"));
+        }
+        self.client.close(id);
+        self.forget_socket(now, id);
     }
 
     /// Resets the backoff, because a socket has stayed open until a heartbeat. An `OPEN` alone is not enough: a server
@@ -350,7 +405,9 @@ impl Signalling {
         self.client.close(id);
         if self.own_socket() == Some(id) {
             self.own_socket = None;
-            self.reopen_at = Some(now + limits::TAKEN_RETRY);
+            self.failures = self.failures.saturating_add(1);
+            let limits = (limits::TAKEN_RETRY, limits::TAKEN_RETRY);
+            self.reopen_at = Some(now + self.client.server.pause(limits, self.failures));
             self.log.warn(
                 now,
                 format_args!("signalling socket refused: another tab is connected as this player"),

@@ -4,7 +4,8 @@
 //! A host that loses the server assumes that it still holds the first host address, but a restart of the server frees
 //! that address for another host. So if an outbid rival claims again, the host checks its socket for that address. If
 //! the socket is closed, the host follows the rival. Otherwise it outbids the rival again, at most once in
-//! `OUTBID_PAUSE`. Heartbeats reveal a dead socket within ten seconds.
+//! `OUTBID_PAUSE`. Heartbeats reveal a dead socket within ten seconds, if the server returns
+//! [echoes](crate::Echoes).
 
 use alloc::vec::Vec;
 

@@ -14,6 +14,7 @@ use crate::membership::{Membership, Presence};
 use crate::outbox::Outbox;
 use crate::peers::{Peer, Peers};
 use crate::role::Role;
+use crate::server_traits::Echoes;
 use crate::state::RoomState;
 use crate::statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics};
 use crate::status::{Connection, Ending};
@@ -91,6 +92,12 @@ impl Room {
     #[must_use]
     pub fn has_server(&self) -> bool {
         self.connections.has_server()
+    }
+
+    /// Whether the signalling server returns a page's messages to itself.
+    #[must_use]
+    pub const fn echoes(&self) -> Echoes {
+        self.connections.echoes()
     }
 
     /// Why the session is over, if it is.

@@ -9,6 +9,7 @@ use seesaw_protocol::handshake::Side;
 use seesaw_protocol::id::Address;
 use seesaw_protocol::invitation::InviteCodes;
 use seesaw_protocol::peer::{self, Channel, Hello, Message, Present};
+use seesaw_protocol::relay;
 use seesaw_protocol::signalling::{Envelope, Kind};
 use seesaw_protocol::term::Claim;
 use seesaw_protocol::time::Instant;
@@ -177,8 +178,9 @@ impl<S: Subject> Script<S> {
                 if self.room().connections.own_socket() == Some(socket) =>
             {
                 let is_open = self.room().connections.has_server();
-                let kind = if is_open { Kind::Heartbeat } else { Kind::Open };
-                Some(Input::Signalled { socket, envelope: Envelope::bare(kind) })
+                let envelope =
+                    if is_open { Envelope::bare(Kind::Heartbeat) } else { relay::announcement() };
+                Some(Input::Signalled { socket, envelope })
             }
             Command::MakeOffer { link } => {
                 let address = self.room().connections.get(link).map(Link::address);

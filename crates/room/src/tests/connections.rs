@@ -124,6 +124,27 @@ fn a_candidate_of_this_side_follows_its_description() {
 }
 
 #[test]
+fn only_a_dial_to_a_further_host_address_holds_its_candidates_until_it_is_answered() {
+    for (index, before_answer) in [(0, 2), (1, 1), (2, 1)] {
+        let mut script = Script::host(1);
+        let link = script.attempt(Side::Offerer, host_address(index));
+        let description = Description { kind: "offer".into(), sdp: "a description".into() };
+        let count_signals = |script: &Script| count!(script.commands, Command::Signal { .. });
+
+        script.input(Input::Described { link, description: description.clone() });
+        script.input(Input::Gathered { link, candidate: candidate() });
+        assert_eq!(count_signals(&script), before_answer, "address {index}");
+
+        let connection_id = Some(link.0.to_string());
+        let payload = Some(Payload { connection_id, sdp: Some(description), ..Payload::default() });
+        let src = Some(host_address(index).to_peer_id());
+        let envelope = Envelope { src, payload, ..Envelope::bare(Kind::Answer) };
+        script.input(Input::Signalled { socket: SocketId(1), envelope });
+        assert_eq!(count_signals(&script), 2, "address {index}");
+    }
+}
+
+#[test]
 fn a_message_counts_although_its_link_is_lost_while_it_is_verified() {
     let mut script = Script::host(2);
     let link = script.link(1);

@@ -23,6 +23,8 @@ pub(super) struct HostSockets {
     retry_at: Option<Instant>,
     /// How many sockets were closed since one last stayed open.
     failures: u32,
+    /// How many attempts at a better address have failed since this host last held the first one.
+    refusals: u32,
     /// The sockets that carry nothing but beacons.
     beacons: [Option<Socket>; limits::BEACON_SOCKETS],
     /// The earliest time at which closed beacon sockets may be reopened.
@@ -40,6 +42,7 @@ impl HostSockets {
             pending: Some(client.open(Address::Host { room, index: 0 }, now)),
             retry_at: None,
             failures: 0,
+            refusals: 0,
             beacons: Default::default(),
             reopen_beacons_at: Instant::default(),
         }
@@ -115,7 +118,9 @@ impl HostSockets {
         client: &mut Client,
     ) -> Option<u8> {
         self.has_first_address = false;
-        self.retry_at = Some(now + limits::HOST_ADDRESS_RETRY);
+        self.refusals = self.refusals.saturating_add(1);
+        let limits = (limits::HOST_ADDRESS_RETRY, limits::HOST_ADDRESS_RETRY);
+        self.retry_at = Some(now + client.server.pause(limits, self.refusals));
         if has_id(&self.registered, id) {
             self.registered = None;
         }
@@ -142,16 +147,23 @@ impl HostSockets {
                 *socket = None;
             }
         }
-        if was_for_host_address {
-            self.failures = self.failures.saturating_add(1);
-            self.retry_at = Some(now + client.next_backoff(self.failures));
+        if !was_for_host_address {
+            return;
         }
+        // A later address that stays open resets `failures`, so the attempts beside it are counted apart.
+        let failures = if self.is_registered() { &mut self.refusals } else { &mut self.failures };
+        *failures = failures.saturating_add(1);
+        self.retry_at = Some(now + client.next_backoff(*failures));
     }
 
     /// Resets the backoff if `id`, which has stayed open until a heartbeat, is the socket of the held address.
     pub(super) fn record_stable(&mut self, id: SocketId) {
-        if has_id(&self.registered, id) {
-            self.failures = 0;
+        if !has_id(&self.registered, id) {
+            return;
+        }
+        self.failures = 0;
+        if self.has_first_address {
+            self.refusals = 0;
         }
     }
 

@@ -12,6 +12,7 @@ use seesaw_protocol::time::Instant;
 use crate::input::SocketId;
 use crate::limits;
 use crate::output::Command;
+use crate::server_traits::ServerTraits;
 
 /// The connection name in a [`sign_of_life`]. No link has this name, so a page that expects none ignores it.
 pub(crate) const SIGN_OF_LIFE: &str = "dc_self";
@@ -22,6 +23,8 @@ pub(super) struct Socket {
     pub(super) id: SocketId,
     pub(super) address: Address,
     pub(super) heartbeat_at: Instant,
+    /// Whether the server has sent `OPEN` on this socket, or has forwarded a message to it.
+    pub(super) is_registered: bool,
     /// When the first heartbeat was sent since the server was last heard.
     silent_since: Option<Instant>,
 }
@@ -36,8 +39,8 @@ impl Socket {
         self.silent_since = self.silent_since.map(|since| since + span);
     }
 
-    /// Records a heartbeat, and schedules the next. Returns whether the socket is alive. A socket is lost if nothing
-    /// has come back since the previous heartbeat, though the browser may take minutes to say so.
+    /// Records a heartbeat, and schedules the next. Returns whether anything has come back since the previous
+    /// heartbeat. If not, the socket may be lost, though the browser may take minutes to say so.
     pub(super) fn record_heartbeat(&mut self, now: Instant) -> bool {
         self.heartbeat_at = now + SIGNAL_HEARTBEAT;
         let silent_since = *self.silent_since.get_or_insert(now);
@@ -45,9 +48,10 @@ impl Socket {
     }
 }
 
-/// What all sockets of a session share: their token, their ids, and the commands for the shell.
+/// What all sockets of a session share: their server, their token, their ids, and the commands for the shell.
 #[derive(Clone, Debug)]
 pub(super) struct Client {
+    pub(super) server: ServerTraits,
     token: String,
     last_socket: u32,
     seed: u64,
@@ -55,8 +59,8 @@ pub(super) struct Client {
 }
 
 impl Client {
-    pub(super) const fn new(token: String, seed: u64) -> Self {
-        Self { token, last_socket: 0, seed, commands: Vec::new() }
+    pub(super) fn new(token: String, seed: u64) -> Self {
+        Self { server: ServerTraits::default(), token, last_socket: 0, seed, commands: Vec::new() }
     }
 
     /// Asks the shell to open a socket that registers `address`.
@@ -66,8 +70,11 @@ impl Client {
         self.commands.push(Command::OpenSocket { socket: id, address, token: self.token.clone() });
         // `PeerServer` sends no `OPEN` if it believes that the client's earlier socket is still open. A message to the
         // socket's own address shows the registration in that case too.
-        self.send_sign_of_life(id, address);
-        Socket { id, address, heartbeat_at: now + SIGNAL_HEARTBEAT, silent_since: None }
+        if self.server.should_probe(false) {
+            self.send_sign_of_life(id, address);
+        }
+        let heartbeat_at = now + SIGNAL_HEARTBEAT;
+        Socket { id, address, heartbeat_at, is_registered: false, silent_since: None }
     }
 
     pub(super) fn close(&mut self, socket: SocketId) {
@@ -78,10 +85,13 @@ impl Client {
         self.commands.push(Command::Signal { socket, envelope: sign_of_life(to) });
     }
 
-    /// Sends a heartbeat. The server does not answer it, so a message to the socket's own address goes with it.
-    pub(super) fn send_heartbeat(&mut self, socket: SocketId, own_address: Address) {
-        self.commands.push(Command::Signal { socket, envelope: Envelope::bare(Kind::Heartbeat) });
-        self.send_sign_of_life(socket, own_address);
+    /// Sends a heartbeat. The server does not answer it, so a probe goes with it.
+    pub(super) fn send_heartbeat(&mut self, socket: &Socket) {
+        let envelope = Envelope::bare(Kind::Heartbeat);
+        self.commands.push(Command::Signal { socket: socket.id, envelope });
+        if self.server.should_probe(!socket.is_registered) {
+            self.send_sign_of_life(socket.id, socket.address);
+        }
     }
 
     pub(super) fn take_commands(&mut self) -> Vec<Command> {
@@ -95,10 +105,7 @@ impl Client {
         self.seed ^= self.seed >> 7;
         self.seed ^= self.seed << 17;
 
-        let (min_backoff, max_backoff) = limits::BACKOFF;
-        // The cap on the doublings keeps the shift from overflowing.
-        let doublings = failures.saturating_sub(1).min(8);
-        let backoff = min_backoff.saturating_mul(1 << doublings).min(max_backoff);
+        let backoff = self.server.pause(limits::BACKOFF, failures);
 
         // Wait for half of the backoff, plus a random part of the other half, in 256 steps.
         let jitter = u32::try_from(self.seed % 256).unwrap_or(0);

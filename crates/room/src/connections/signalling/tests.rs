@@ -1,5 +1,7 @@
 //! The sockets by themselves.
 
+mod foreign;
+
 use seesaw_protocol::limits::SIGNAL_HEARTBEAT;
 
 use super::*;
@@ -16,6 +18,13 @@ fn signalling(seed: u64) -> Signalling {
 
 fn receive(signalling: &mut Signalling, now: Instant, id: SocketId, kind: Kind) -> ServerEvent {
     signalling.handle_message(now, id, Envelope::bare(kind))
+}
+
+/// The server returns the probe of the player's own socket.
+fn echo(signalling: &mut Signalling, now: Instant) {
+    let Socket { id, address, .. } = signalling.own_socket.clone().expect("it is open");
+    let echo = Envelope { src: Some(address.to_peer_id()), ..Envelope::bare(Kind::Candidate) };
+    signalling.handle_message(now, id, echo);
 }
 
 /// The sockets that were opened, the host addresses by their index, and those that were closed, since
@@ -102,7 +111,7 @@ fn a_server_that_accepts_each_socket_and_closes_it_is_asked_less_and_less_often(
 #[test]
 fn a_host_whose_addresses_are_refused_asks_less_and_less_often() {
     let mut signalling = signalling(7);
-    receive(&mut signalling, START, OWN, Kind::Open);
+    echo(&mut signalling, START);
     signalling.start_hosting(START);
 
     let mut now = START;
@@ -110,7 +119,7 @@ fn a_host_whose_addresses_are_refused_asks_less_and_less_often() {
     for failures in 1..8 {
         changes(&mut signalling);
         // The player's own socket is well.
-        signalling.reset_silence();
+        echo(&mut signalling, now);
         receive(&mut signalling, now, socket, Kind::Error);
 
         let at = signalling.host.as_ref().and_then(HostSockets::retry_at).expect("it tries again");
@@ -165,14 +174,14 @@ fn a_socket_on_which_nothing_comes_back_is_opened_again() {
     for _ in 0..3 {
         now = now + SIGNAL_HEARTBEAT;
         signalling.advance(now);
-        receive(&mut signalling, now, OWN, Kind::Candidate);
+        echo(&mut signalling, now);
     }
     let (opened, closed) = changes(&mut signalling);
     assert_eq!(opened, [(OWN, None)]);
     assert_eq!(closed, []);
 
     signalling.advance(now + SIGNAL_HEARTBEAT);
-    signalling.reset_silence();
+    signalling.handle_sleep(now + SIGNAL_HEARTBEAT, false);
     signalling.advance(now + 2 * SIGNAL_HEARTBEAT);
     let (opened, closed) = changes(&mut signalling);
     assert_eq!(opened, [], "the machine slept");
@@ -208,7 +217,7 @@ fn an_address_that_is_taken_or_refused_is_asked_for_again() {
     assert_eq!(opened, []);
     assert_eq!(closed, [second]);
     assert_eq!(signalling.own_socket(), None);
-    assert_eq!(signalling.failures(), 1);
+    assert_eq!(signalling.failures(), 2);
 
     signalling.close();
     assert_eq!(signalling.advance(START + limits::BACKOFF.1), None, "it stays closed");
