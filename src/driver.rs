@@ -17,6 +17,7 @@ use std::rc::{Rc, Weak};
 
 use game::{Action, Control, GameEvent, Session};
 use gloo::events::EventListener;
+use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::name::Name;
 use seesaw_room::engine::{Engine, Queued, Transfer};
 use seesaw_room::transport::Incoming;
@@ -134,6 +135,11 @@ impl Driver {
     /// Tells the session whether somebody waits for this host's answer to a knock.
     pub(crate) fn set_newcomer_waits(&self, waits: bool) {
         self.act(Action::NewcomerWaits(waits));
+    }
+
+    /// Tells the session which join code this host holds.
+    pub(crate) fn hold_code(&self, code: JoinCode) {
+        self.act(Action::HoldsCode(code));
     }
 
     /// Tells the session whether this player has the menu or a question open.

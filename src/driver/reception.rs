@@ -93,6 +93,8 @@ impl<S: Side> ReceptionDriver<S> {
         let send_event = event_sender(&self.pending_events, &self.on_event_queued);
         let sink = Rc::new(move |input| match input {
             Input::Signalled { envelope, .. } => send_event(Heard::Signal(envelope)),
+            Input::ForeignServer => send_event(Heard::ForeignServer),
+            Input::NetworkChanged { .. } => send_event(Heard::NetworkChanged),
             _ => send_event(Heard::Closed),
         });
         // A side has one socket at a time, so any id will do. A side does not use the relay, so relay frames are

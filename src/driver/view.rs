@@ -44,6 +44,8 @@ pub(super) fn read(engine: &Engine<Session>, contact: Contact, now: Instant) -> 
         is_undecided: session.is_result_provisional(),
         missing: missing.into_iter().filter_map(with_name).collect(),
         corrected,
+        reported_code: session.join_code(),
+        echoes: session.echoes(),
         has_display: linked_replicas
             .any(|peer| state.profile(peer.player).is_some_and(Profile::is_display)),
         ..local_view

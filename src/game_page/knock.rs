@@ -69,6 +69,7 @@ impl Component for KnockPage {
             Msg::EventQueued => self.knocker.process_events(),
             Msg::RemedyChosen(Remedy::TryAgain) => self.knocker = knock(ctx),
             Msg::RemedyChosen(Remedy::OtherCode) => ctx.props().on_other_code.emit(()),
+            Msg::RemedyChosen(Remedy::Reload) => address::reload(),
             Msg::RemedyChosen(_) => ctx.props().on_leave.emit(()),
         }
 
@@ -171,7 +172,8 @@ fn log_answer(answer: Answer) {
         Answer::Admitted(_) => (Level::Info, "admitted"),
         Answer::Refused => (Level::Warn, "the host said no"),
         Answer::Closed => (Level::Warn, "the host lets nobody new in"),
-        Answer::Unknown => (Level::Warn, "no game has this code, or its host does not reply"),
+        Answer::Unknown => (Level::Warn, "no game has this code"),
+        Answer::Unanswered => (Level::Warn, "the page that holds this code does not reply"),
         Answer::TooManyGuesses => (Level::Warn, "too many wrong codes came from this network"),
         Answer::Unreachable => (Level::Warn, "the server cannot be reached"),
     };

@@ -71,6 +71,7 @@ impl Reception {
         }
         if let Some(playing) = playing {
             self.report_knock(playing);
+            self.report_code(playing);
         }
         must_draw
     }
@@ -81,7 +82,7 @@ impl Reception {
     }
 
     /// Starts, updates or stops the reception to match the snapshot that is shown. The host holds the join code and
-    /// sets the policy for admitting newcomers, and other players only look the code up. Does nothing in a practice or
+    /// sets the policy for admitting newcomers, and other players only show the code. Does nothing in a practice or
     /// a duel.
     pub(super) fn follow(&mut self, playing: Option<&Playing>) {
         let Some(playing) = playing else { return };
@@ -89,7 +90,8 @@ impl Reception {
         if shown.mode() != GameMode::Online {
             return;
         }
-        let Some(snapshot) = shown.snapshot() else { return };
+        let Some(view) = shown.view() else { return };
+        let snapshot = &view.snapshot;
         if matches!(snapshot.connection, Connection::Ended(_)) {
             self.stop();
             return;
@@ -107,14 +109,14 @@ impl Reception {
         });
 
         let situation = Situation {
-            host: snapshot.host,
             is_host: snapshot.is_host(),
             is_connected: snapshot.connection == (Connection::Connected { server: true }),
             is_in_round: Page::of(snapshot).section() == Page::Playing,
+            reported_code: view.reported_code,
+            echoes: view.echoes,
         };
-        let has_display = shown.view().is_some_and(|view| view.has_display);
         let admission =
-            snapshot.admission.unwrap_or(Admission::usual(self.is_display || has_display));
+            snapshot.admission.unwrap_or(Admission::usual(self.is_display || view.has_display));
 
         let old_code = driver.side().code();
         driver.update_side(|member| {
@@ -126,6 +128,15 @@ impl Reception {
         self.save_code_if_changed(old_code);
         self.update_decider(playing);
         self.report_knock(playing);
+        self.report_code(playing);
+    }
+
+    /// As the host, tells the session about a code that it has not reported to the guests yet.
+    fn report_code(&self, playing: &Playing) {
+        let Some(code) = self.keeper().and_then(Keeper::code) else { return };
+        if playing.shown().view().is_some_and(|view| view.reported_code != Some(code)) {
+            playing.driver().hold_code(code);
+        }
     }
 
     /// On a display, tells the keeper whether a person is left who could be asked.

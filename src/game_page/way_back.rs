@@ -31,7 +31,7 @@ impl Component for WayBack {
 
     fn create(ctx: &Context<Self>) -> Self {
         let search = |invitation| {
-            let finder = Finder::glance(clock::now(), invitation, random::secret());
+            let finder = Finder::new(clock::now(), invitation, random::secret());
             (invitation, ReceptionDriver::start(finder, ctx.link().callback(|()| ())))
         };
         Self { last_game: last_game::recent().map(search) }
@@ -48,7 +48,7 @@ impl Component for WayBack {
         let words = ctx.props().language.words();
         let Some((invitation, ref finder)) = self.last_game else { return Html::default() };
         let onclick = ctx.props().on_resume.reform(move |_| invitation);
-        let has_found_host = finder.side().code().is_some();
+        let has_found_host = finder.side().has_found_host();
         html! {
             if has_found_host || last_game::was_hosted_here(invitation.room) {
                 <button class="yes" {onclick}>{ words.back_to_game() }</button>

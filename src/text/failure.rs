@@ -108,6 +108,9 @@ pub(crate) fn failure_of_knock(words: &Words, answer: Answer, is_online: bool) -
         Answer::NotYet | Answer::Heard | Answer::Admitted(_) => return None,
         Answer::Unreachable => return Some(failure(words, Ending::ServerUnreachable, is_online)),
         Answer::Unknown => words.unknown_code(),
+        Answer::Unanswered => {
+            return Some(Failure::new(words.silent_host(), &[Remedy::Reload, Remedy::OtherCode]));
+        }
         Answer::Refused => words.not_let_in(),
         Answer::Closed => return Some(failure(words, Ending::Closed, is_online)),
         Answer::TooManyGuesses => words.too_many_codes(),

@@ -691,6 +691,11 @@ catalogue_with_groups! {
             "No game has this code",
             "Check the six characters. If they are right, the host’s phone may be showing another app."
         },
+        silent_host: {
+            "The host does not answer",
+            "The host’s phone may be showing another app. If the host has the game open, one of you may have an \
+             outdated page, so both of you should reload."
+        },
         not_let_in: {
             "The host has not let you in",
             "Ask the host, and check that this is the code of the right game."

@@ -13,7 +13,7 @@ use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::peer::DecodeError;
 use seesaw_protocol::profile::Colour;
-use seesaw_room::{Connection, Ending, Event, RefusalReason};
+use seesaw_room::{Connection, Echoes, Ending, Event, RefusalReason};
 
 use super::game_view::GameView;
 use super::results::early_end::was_ended_early;
@@ -224,6 +224,11 @@ impl Shown {
     /// To be called for each [`Effect::Draw`]: this view is shown from now on.
     pub(crate) fn show(&mut self, view: Rc<GameView>) {
         let new = &*view.snapshot;
+        let had_no_finding = self.view().is_some_and(|old| old.echoes == Echoes::Unknown);
+        if had_no_finding && view.echoes == Echoes::Missing {
+            // A server that closes the first socket at its probe has interrupted nothing that worked.
+            self.connection = ConnectionHistory::Starting;
+        }
         self.connection = self.connection.after(new.connection);
         if Page::of(new) == Page::Result {
             self.scored = Some(new.round_id());

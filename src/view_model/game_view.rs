@@ -7,8 +7,9 @@ use game::stage::RoundId;
 use game::twist::Foul;
 use game::{Phase, Snapshot};
 use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::name::Name;
-use seesaw_room::Connection;
+use seesaw_room::{Connection, Echoes};
 
 use super::round::numbers::can_defer_render;
 use super::shared::page::Page;
@@ -29,6 +30,9 @@ pub(crate) struct GameView {
     pub(crate) corrected: Vec<(RoundId, Outcome)>,
     /// Whether a display is linked with this page.
     pub(crate) has_display: bool,
+    /// The join code that the host has last said it holds.
+    pub(crate) reported_code: Option<JoinCode>,
+    pub(crate) echoes: Echoes,
     pub(crate) penalty: Penalty,
 }
 
@@ -66,6 +70,8 @@ impl From<Snapshot> for GameView {
             missing: Vec::new(),
             corrected: Vec::new(),
             has_display: false,
+            reported_code: None,
+            echoes: Echoes::Unknown,
             penalty: Penalty::default(),
         }
     }
@@ -95,10 +101,14 @@ impl GameView {
             missing,
             corrected,
             has_display,
+            reported_code,
+            echoes,
             penalty: _,
         } = other;
         (self.obstacle, self.is_undecided) == (*obstacle, *is_undecided)
             && self.has_display == *has_display
+            && self.reported_code == *reported_code
+            && self.echoes == *echoes
             && (&self.missing, &self.corrected) == (missing, corrected)
             && self.is_out_of_touch == *is_out_of_touch
     }

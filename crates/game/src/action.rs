@@ -1,6 +1,7 @@
 //! What a player can do. Everything else that happens to a session is an [input of the room](seesaw_room::Input).
 
 use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::profile::Profile;
 use seesaw_protocol::time::Instant;
 
@@ -26,6 +27,8 @@ pub enum Action {
     /// This player has opened the menu or a question (`true`), or has none open any more. The result that such a player
     /// hosts waits [a while](crate::limits::DECISION_TIME) for the decision, also after the last round.
     Deciding(bool),
+    /// This host's [reception](crate::reception) holds this join code, which the guests should show too.
+    HoldsCode(JoinCode),
 }
 
 /// One of the two keys that count.

@@ -16,6 +16,7 @@ use alloc::vec::Vec;
 use seesaw_proof::chain::Element;
 use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::peer::{self, Channel, DecodeError, Present, TooLongError};
 use seesaw_room::limits::ENTRIES_PER_MESSAGE;
 use seesaw_room::{LinkId, Outbox, Relation};
@@ -63,7 +64,7 @@ pub enum Message {
         /// Counts whose proofs come later. Until then they are only to be shown.
         unproved: Vec<LiveCount>,
     },
-    /// From the host: who is connected, ready and away.
+    /// From the host: who is connected, ready and away, and which join code it holds.
     Presence(Report),
     /// From a guest: its vote on ending a pause.
     Vote {
@@ -151,6 +152,9 @@ pub struct Report {
     pub away: Option<(RoundId, Vec<PlayerId>)>,
     /// Whether the pause waits for a decision of the host, who has the menu or a question open.
     pub awaits_host: bool,
+    /// The join code that the host holds. It is the code and not its number, so that a guest can tell whether it
+    /// belongs to the present invitation.
+    pub join_code: Option<JoinCode>,
 }
 
 impl From<peer::Message> for Message {

@@ -3,11 +3,12 @@
 //! | who | type | what it does |
 //! | --- | --- | --- |
 //! | the host | [`Keeper`] | holds the code, and gives the invitation to those whom the host admits |
-//! | another player, or a display | [`Finder`] | learns which code the host holds, in order to show it |
-//! | any page in the game | [`Member`] | is a keeper or a finder, and keeps the code when it changes between them |
+//! | any page in the game | [`Member`] | shows the code, and is the keeper while it hosts |
 //! | a newcomer | [`Knocker`] | asks for the invitation |
+//! | a former player | [`Finder`] | asks whether the game still runs |
 //!
-//! Each of them uses its own signalling socket, which is separate from the session's.
+//! Each side uses its own signalling socket, which is separate from the session's. A guest needs none, because its host
+//! tells it the code over their link.
 
 mod connection;
 mod finder;
@@ -35,6 +36,10 @@ pub enum Heard {
     Signal(Envelope<Payload>),
     /// That socket is closed.
     Closed,
+    /// That socket leads to another site than the page's.
+    ForeignServer,
+    /// The browser has reported a new network, in which that socket may be dead and still seem open.
+    NetworkChanged,
     /// The time that [`Side::next_wake`] asked for has come.
     Tick,
 }

@@ -26,10 +26,13 @@ mod tests;
 
 use seesaw_protocol::application::ApplicationId;
 use seesaw_protocol::id::Replica;
+use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::time::{Instant, RoomTime};
 use seesaw_room::engine::{Driven, Task};
-use seesaw_room::{Config, Connection, Input, Leadership, LinkId, Peer, Room, SessionStatistics};
+use seesaw_room::{
+    Config, Connection, Echoes, Input, Leadership, LinkId, Peer, Room, SessionStatistics,
+};
 
 use self::game::Game;
 use crate::action::Action;
@@ -140,6 +143,18 @@ impl Session {
     pub fn expected_person(&self) -> Option<&Name> {
         let person = self.game().expected_person(self.room())?;
         Some(&self.state().profile(person)?.name)
+    }
+
+    /// The join code that the host has last said it holds. It may belong to an earlier invitation.
+    #[must_use]
+    pub const fn join_code(&self) -> Option<JoinCode> {
+        self.game().join_code
+    }
+
+    /// Whether the signalling server returns a page's messages to itself.
+    #[must_use]
+    pub const fn echoes(&self) -> Echoes {
+        self.room().echoes()
     }
 
     /// The replicated state.

@@ -1,8 +1,8 @@
 //! A room's join code of six characters, and the messages to and from the page that holds it.
 //!
 //! The code is derived from the room's invitation, and the host registers it as a signalling id. A [`Call`] travels to
-//! the host as the description of an `OFFER`, and a [`Reply`] comes back in an `ANSWER`, so any `PeerServer` passes
-//! them on.
+//! the host as the metadata of an `OFFER`, and a [`Reply`] comes back in an `ANSWER`, so any `PeerServer` passes them
+//! on.
 
 use alloc::format;
 use alloc::string::String;
@@ -12,6 +12,7 @@ use core::str::FromStr;
 
 use seesaw_proof::hash::{Purpose, hash, truncated};
 use seesaw_proof::key::Secret;
+use serde::{Deserialize, Serialize};
 
 use crate::id::RoomId;
 use crate::invitation::{Invitation, InviteCode, InviteCodes};
@@ -35,7 +36,8 @@ const RUDE_GROUPS: &str = "69 88 HH 666 KKK XXX WTF FCK FKC FCQ FKK FXK F4K F4C 
                            J3W HTLR K4CK CTM XYJ KRW";
 
 /// A code with which a newcomer asks a room's host for the invitation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "[u8; LENGTH]")]
 pub struct JoinCode([u8; LENGTH]);
 
 /// The text is not six characters of [`ALPHABET`].
@@ -99,6 +101,14 @@ impl FromStr for JoinCode {
             let typed = typed.to_ascii_uppercase();
             LOOK_ALIKES.iter().find(|pair| pair[0] == typed).map_or(typed, |pair| pair[1])
         });
+        Self::try_from(letters)
+    }
+}
+
+impl TryFrom<[u8; LENGTH]> for JoinCode {
+    type Error = ParseJoinCodeError;
+
+    fn try_from(letters: [u8; LENGTH]) -> Result<Self, ParseJoinCodeError> {
         let is_valid = letters.iter().all(|letter| ALPHABET.as_bytes().contains(letter));
         if is_valid { Ok(Self(letters)) } else { Err(ParseJoinCodeError) }
     }

@@ -16,7 +16,7 @@ use seesaw_protocol::join_code::{self, Call, JoinCode, Reply};
 use seesaw_protocol::name::Name;
 use seesaw_protocol::signalling::{Envelope, Kind, Payload};
 use seesaw_protocol::time::Instant;
-use seesaw_room::LinkId;
+use seesaw_room::{Echoes, LinkId};
 
 use super::connection::{Connection, text_of};
 use super::{Action, Heard, Remark, Side};
@@ -32,8 +32,8 @@ const KNOCK_LIFE: Duration = Duration::from_secs(8);
 /// The most calls that are answered in a second. Others are dropped, and their senders repeat them.
 const CALLS_PER_SECOND: u32 = 40;
 
-/// The first and the longest delay before the socket is reopened. The delay doubles after each failure.
-const RETRY: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(5)];
+/// The [limits](seesaw_room::ServerTraits::pause) of the delay before the socket is reopened.
+const RETRY: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(5));
 
 /// The pause between two probes, which the keeper sends to its own id. A socket can be dead and still seem open.
 const PROBE_INTERVAL: Duration = Duration::from_secs(5);
@@ -75,7 +75,7 @@ enum Step {
     Open,
     Probe,
     /// The probe has not come back.
-    GiveUp,
+    TimeOut,
 }
 
 /// Holds a game's code on the signalling server, and answers calls to that code.
@@ -88,8 +88,6 @@ pub struct Keeper {
     code: JoinCode,
     is_settled: bool,
     next: (Instant, Step),
-    /// The pause after the next loss of the socket.
-    pause: Duration,
     admission: Admission,
     decider: Decider,
     is_in_round: bool,
@@ -100,13 +98,14 @@ pub struct Keeper {
 }
 
 impl Keeper {
-    /// Asks the server for `known`, the code that the game had before, or else for the game's first code. `secret`
-    /// is new for each keeper.
+    /// Asks the server for `known`, the code that the game had before, or else for the game's first code. `echoes`
+    /// is the session's finding, and `secret` is new for each keeper.
     #[must_use]
     pub fn new(
         now: Instant,
         invitation: Invitation,
         known: Option<JoinCode>,
+        echoes: Echoes,
         secret: Secret,
     ) -> Self {
         let mut keeper = Self {
@@ -116,7 +115,6 @@ impl Keeper {
             code: known.unwrap_or_else(|| JoinCode::of(invitation, 0)),
             is_settled: known.is_some(),
             next: (now, Step::Open),
-            pause: RETRY[0],
             admission: Admission::Ask,
             decider: Decider::Host,
             is_in_round: false,
@@ -124,6 +122,7 @@ impl Keeper {
             last_number: 0,
             calls: (now, 0),
         };
+        keeper.record_echoes(echoes);
         keeper.open(now);
         keeper
     }
@@ -162,6 +161,10 @@ impl Keeper {
     /// Sets whether the host is in a round. Those who wait learn it with their next knock.
     pub(super) const fn set_in_round(&mut self, is_in_round: bool) {
         self.is_in_round = is_in_round;
+    }
+
+    pub(super) fn record_echoes(&mut self, echoes: Echoes) {
+        self.connection.server.record_echoes(echoes);
     }
 
     /// Admits or refuses the waiting knock `number`, as the host has chosen. An admitted newcomer receives the
@@ -239,18 +242,41 @@ impl Keeper {
     fn open(&mut self, now: Instant) {
         self.connection.open(now, self.code.to_peer_id(), join_code::token(self.invitation));
         // PeerServer sends no `OPEN` to a new host that takes the id over, but it does forward a probe.
-        self.probe(now);
+        self.probe(now, false);
     }
 
-    fn probe(&mut self, now: Instant) {
-        self.connection.send(Kind::Answer, self.code.to_peer_id(), Reply::Wait.encode());
-        self.next = (now + PROBE_TIMEOUT, Step::GiveUp);
+    fn probe(&mut self, now: Instant, is_open_late: bool) {
+        if self.connection.server.should_probe(is_open_late) {
+            self.connection.send(Kind::Answer, self.code.to_peer_id(), Reply::Wait.encode());
+            self.next = (now + PROBE_TIMEOUT, Step::TimeOut);
+        } else {
+            // The steps go on without probes, because an overdue step reveals a sleep.
+            self.next = (now + PROBE_INTERVAL, Step::Probe);
+        }
+    }
+
+    fn time_out(&mut self, now: Instant) {
+        self.record_failed_probe();
+        if self.trusts_socket() {
+            self.next = (now + PROBE_INTERVAL, Step::Probe);
+        } else {
+            self.lose_socket(now);
+        }
+    }
+
+    fn record_failed_probe(&mut self) {
+        if self.connection.is_registered() {
+            self.record_echoes(Echoes::Missing);
+        }
+    }
+
+    fn trusts_socket(&self) -> bool {
+        self.connection.is_registered() && self.connection.server.trusts_open()
     }
 
     fn lose_socket(&mut self, now: Instant) {
-        self.connection.close();
-        self.next = (now + self.pause, Step::Open);
-        self.pause = (self.pause * 2).min(RETRY[1]);
+        let pause = self.connection.lose(RETRY);
+        self.next = (now + pause, Step::Open);
     }
 
     /// Moves on to the next candidate code, because another game holds this one.
@@ -267,7 +293,7 @@ impl Keeper {
             (Kind::IdTaken, _) => self.try_next_code(now),
             (Kind::Answer, Some(sender)) if *sender == self.code.to_peer_id() => {
                 self.is_settled = true;
-                self.pause = RETRY[0];
+                self.record_echoes(Echoes::Work);
                 self.next = (now + PROBE_INTERVAL, Step::Probe);
             }
             (Kind::Offer, Some(caller)) if self.has_time_for_call(now) => {
@@ -334,19 +360,24 @@ impl Side for Keeper {
         self.knocks.retain(|knock| now < knock.heard_at + KNOCK_LIFE);
         let (step_due_at, _) = self.next;
         let has_slept = step_due_at + SLEEP < now;
+        self.connection.record(&heard);
         match heard {
             _ if !self.connection.is_open() => {}
             // The socket holds the knocks of the whole sleep, also of callers who have gone. The others knock again.
             _ if has_slept => self.lose_socket(now),
             Heard::Signal(envelope) => self.handle_signal(now, &envelope),
-            Heard::Closed => self.lose_socket(now),
-            Heard::Tick => {}
+            Heard::Closed => {
+                self.record_failed_probe();
+                self.lose_socket(now);
+            }
+            Heard::NetworkChanged if self.trusts_socket() => self.open(now),
+            Heard::NetworkChanged | Heard::ForeignServer | Heard::Tick => {}
         }
         match self.next {
             (due, _) if now < due => {}
             (_, Step::Open) => self.open(now),
-            (_, Step::Probe) => self.probe(now),
-            (_, Step::GiveUp) => self.lose_socket(now),
+            (_, Step::Probe) => self.probe(now, !self.connection.is_registered()),
+            (_, Step::TimeOut) => self.time_out(now),
         }
         self.connection.advance(now);
     }

@@ -39,8 +39,10 @@ pub enum Answer {
     Refused,
     /// The host lets nobody new in.
     Closed,
-    /// No game has this code, or its host does not reply.
+    /// No game has this code.
     Unknown,
+    /// Somebody holds the code, but does not reply. That page may be suspended, or may run another version.
+    Unanswered,
     /// The server has had too many wrong codes from this address.
     TooManyGuesses,
     /// The server can't be reached.
@@ -57,9 +59,9 @@ enum Errand {
     AfterRemoval { invitation: Invitation, is_found: bool },
 }
 
-/// Knocks until the answer is final. Without a reply it knocks for five minutes, so [`Answer::Unknown`] and
-/// [`Answer::Unreachable`] are final only once there is no [next wake](Side::next_wake). Our server counts the repeated
-/// knocks as one guess.
+/// Knocks until the answer is final. Without a reply it knocks for five minutes, so [`Answer::Unknown`],
+/// [`Answer::Unanswered`] and [`Answer::Unreachable`] are final only once there is no [next wake](Side::next_wake). Our
+/// server counts the repeated knocks as one guess.
 #[derive(Debug)]
 pub struct Knocker {
     code: JoinCode,
@@ -77,6 +79,8 @@ pub struct Knocker {
     remark: Option<Remark>,
     /// A remark whose reply has not arrived yet.
     next_remark: Option<Remark>,
+    /// When the server last said that nobody holds the code.
+    expired_at: Option<Instant>,
     has_given_up: bool,
     /// [`KNOCK_TIMEOUT`] after the host's last reply, or after the first knock.
     patient_until: Instant,
@@ -135,6 +139,7 @@ impl Knocker {
             answer: Answer::NotYet,
             remark: None,
             next_remark: None,
+            expired_at: None,
             has_given_up: false,
             patient_until: now + KNOCK_TIMEOUT,
             next_knock: now,
@@ -165,7 +170,7 @@ impl Knocker {
     const fn waits(&self) -> bool {
         match self.answer {
             Answer::NotYet | Answer::Heard => true,
-            Answer::Unknown | Answer::Unreachable => !self.has_given_up,
+            Answer::Unknown | Answer::Unanswered | Answer::Unreachable => !self.has_given_up,
             _ => false,
         }
     }
@@ -179,17 +184,23 @@ impl Knocker {
     }
 
     const fn has_failed(&self) -> bool {
-        matches!(self.answer, Answer::Unknown | Answer::Unreachable)
+        matches!(self.answer, Answer::Unknown | Answer::Unanswered | Answer::Unreachable)
     }
 
     fn time_out(&mut self, now: Instant) {
         if self.has_failed() {
             self.has_given_up = true;
-        } else if self.connection.is_open() {
+        } else if !self.connection.is_registered() {
+            self.set_answer(now, Answer::Unreachable);
+        } else if self.is_code_vacant(now) {
             self.set_answer(now, Answer::Unknown);
         } else {
-            self.set_answer(now, Answer::Unreachable);
+            self.set_answer(now, Answer::Unanswered);
         }
+    }
+
+    fn is_code_vacant(&self, now: Instant) -> bool {
+        self.expired_at.is_some_and(|at| now < at + REPLY_TIMEOUT)
     }
 
     /// Extends the timeouts by the time for which the page was suspended. It has not knocked in that time, so the
@@ -234,8 +245,11 @@ impl Knocker {
         }
 
         match (envelope.kind, Reply::decode(text_of(envelope))) {
-            // `EXPIRE` counts only before the first reply. After a reply, the code may be passing to a new host.
-            (Kind::Expire, _) if self.answer == Answer::NotYet => Some(Answer::Unknown),
+            (Kind::Expire, _) => {
+                self.expired_at = Some(now);
+                // Soon after a reply, the code may only be passing to a new host.
+                (self.answer != Answer::Heard).then_some(Answer::Unknown)
+            }
             (Kind::Answer, Some(Reply::Wait)) => {
                 self.remark = self.next_remark.take();
                 Some(Answer::Heard)
@@ -289,6 +303,7 @@ impl Side for Knocker {
             return;
         }
         self.discount_sleep(now);
+        self.connection.record(&heard);
         match heard {
             Heard::Signal(envelope) => {
                 if self.answer == Answer::Unreachable {
@@ -300,14 +315,18 @@ impl Side for Knocker {
                 }
             }
             Heard::Closed => {
-                self.connection.close();
+                self.next_knock = self.next_knock.max(self.connection.lose_as_caller(REPEAT));
                 if self.answer == Answer::NotYet {
                     self.set_answer(now, Answer::Unreachable);
                 }
             }
+            Heard::NetworkChanged => {
+                self.connection.close();
+                self.knock(now);
+            }
             Heard::Tick if self.gives_up_at <= now => self.time_out(now),
             Heard::Tick if self.next_knock <= now => self.knock(now),
-            Heard::Tick => {}
+            Heard::Tick | Heard::ForeignServer => {}
         }
         if self.waits() { self.connection.advance(now) } else { self.connection.close() }
     }

@@ -1,50 +1,38 @@
-//! The side of a page that is in the game: a [`Keeper`] while the page hosts, and a [`Finder`] otherwise. It passes the
-//! code from one to the next, so that the code stays the same through every change of host.
-
-use alloc::boxed::Box;
-use core::time::Duration;
+//! The side of a page that is in the game: a [`Keeper`] while the page hosts. A guest only remembers the code that its
+//! host reports, so that the code stays the same through every change of host.
 
 use seesaw_proof::key::Secret;
-use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::time::Instant;
+use seesaw_room::Echoes;
 
-use super::{Action, Finder, Heard, Keeper, Side};
-
-/// The time from the start of a failed search for the code to the start of the next search.
-const SEARCH_INTERVAL: Duration = Duration::from_secs(60);
+use super::{Action, Heard, Keeper, Side};
 
 /// What a page's session says about its place in the game.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Situation {
-    /// The host, as far as this page knows.
-    pub host: Option<PlayerId>,
     /// Whether this page is the host.
     pub is_host: bool,
     /// Whether the page reaches both the host and the server.
     pub is_connected: bool,
-    /// Whether a round is being played. A round has better uses for the network than a search for the code.
+    /// Whether a round is being played.
     pub is_in_round: bool,
+    /// The code that the host has [reported](crate::Session::join_code).
+    pub reported_code: Option<JoinCode>,
+    /// The session's finding about the server's echoes.
+    pub echoes: Echoes,
 }
 
-/// Holds or finds the code of one invitation, as the page's situation requires.
+/// Knows the code of one invitation, and holds it while the page hosts.
 #[derive(Debug)]
 pub struct Member {
     invitation: Invitation,
-    /// The code that an earlier keeper or finder learned.
+    /// The code that an earlier keeper held, or that a host has reported.
     known: Option<JoinCode>,
-    duty: Duty,
-    /// Whether the socket of the previous keeper or finder must still be closed.
+    keeper: Option<Keeper>,
+    /// Whether the socket of the previous keeper must still be closed.
     must_close: bool,
-}
-
-/// What the page does about the join code: nothing, keep it as the host, or find it as a guest.
-#[derive(Debug)]
-enum Duty {
-    Idle,
-    Keeps(Box<Keeper>),
-    Finds { finder: Box<Finder>, host: Option<PlayerId>, since: Instant },
 }
 
 impl Member {
@@ -52,8 +40,9 @@ impl Member {
     /// before a reload; it is ignored if it belongs to another invitation.
     #[must_use]
     pub fn new(invitation: Invitation, remembered: Option<JoinCode>) -> Self {
-        let known = JoinCode::candidates(invitation).find(|&code| Some(code) == remembered);
-        Self { invitation, known, duty: Duty::Idle, must_close: false }
+        let mut member = Self { invitation, known: None, keeper: None, must_close: false };
+        member.learn(remembered);
+        member
     }
 
     /// The invitation whose code this is.
@@ -65,73 +54,57 @@ impl Member {
     /// The code to show. Once it is known, it stays known.
     #[must_use]
     pub fn code(&self) -> Option<JoinCode> {
-        match &self.duty {
-            Duty::Idle => self.known,
-            Duty::Keeps(keeper) => keeper.code(),
-            Duty::Finds { finder, .. } => finder.code().or(self.known),
-        }
+        self.keeper.as_ref().map_or(self.known, Keeper::code)
     }
 
-    /// Becomes a keeper, a finder or idle, as the situation requires. `secret` must return a new secret at each call.
+    /// Starts or stops the keeper, as the situation requires. `secret` must return a new secret at each call.
     pub fn follow(&mut self, now: Instant, situation: Situation, secret: impl FnOnce() -> Secret) {
-        self.choose_duty(now, situation, secret);
-        if let Some(keeper) = self.keeper_mut() {
-            keeper.set_in_round(situation.is_in_round);
-        }
-    }
-
-    fn choose_duty(&mut self, now: Instant, situation: Situation, secret: impl FnOnce() -> Secret) {
-        let Situation { host, is_host, is_connected, is_in_round } = situation;
-        let is_outdated = match &self.duty {
-            Duty::Idle => false,
-            Duty::Keeps(_) => !is_host,
-            Duty::Finds { finder, host: asked, since } => {
-                let may_succeed = is_connected && now < *since + SEARCH_INTERVAL;
-                is_host || *asked != host || !(finder.code().is_some() || may_succeed)
-            }
-        };
-        if is_outdated {
-            self.known = self.code();
-            self.duty = Duty::Idle;
+        if !situation.is_host
+            && let Some(keeper) = self.keeper.take()
+        {
+            self.known = keeper.code();
             self.must_close = true;
         }
-        if !is_connected || !matches!(self.duty, Duty::Idle) {
-            return;
+        if self.keeper.is_none() {
+            // The report wins over a known code: a host that never learnt that code may hold a different one.
+            self.learn(situation.reported_code);
         }
-        if is_host {
-            let keeper = Keeper::new(now, self.invitation, self.known, secret());
-            self.duty = Duty::Keeps(keeper.into());
-        } else if !is_in_round {
-            // Ask a new host even if the code is known: a host that never learnt it may hold a different one.
-            let finder = Finder::new(now, self.invitation, self.known, secret()).into();
-            self.duty = Duty::Finds { finder, host, since: now };
+        if self.keeper.is_none() && situation.is_host && situation.is_connected {
+            let keeper = Keeper::new(now, self.invitation, self.known, situation.echoes, secret());
+            self.keeper = Some(keeper);
+        }
+        if let Some(keeper) = &mut self.keeper {
+            keeper.set_in_round(situation.is_in_round);
+            keeper.record_echoes(situation.echoes);
+        }
+    }
+
+    /// Adopts a code, unless it belongs to another invitation.
+    fn learn(&mut self, code: Option<JoinCode>) {
+        if let Some(code) = code
+            && self.known != Some(code)
+            && JoinCode::candidates(self.invitation).any(|candidate| candidate == code)
+        {
+            self.known = Some(code);
         }
     }
 
     /// The keeper, while this page hosts.
     #[must_use]
-    pub fn keeper(&self) -> Option<&Keeper> {
-        if let Duty::Keeps(keeper) = &self.duty { Some(keeper) } else { None }
+    pub const fn keeper(&self) -> Option<&Keeper> {
+        self.keeper.as_ref()
     }
 
     /// The keeper, to pass the host's decisions to.
-    pub fn keeper_mut(&mut self) -> Option<&mut Keeper> {
-        if let Duty::Keeps(keeper) = &mut self.duty { Some(keeper) } else { None }
-    }
-
-    fn side(&mut self) -> Option<&mut dyn Side> {
-        match &mut self.duty {
-            Duty::Idle => None,
-            Duty::Keeps(keeper) => Some(&mut **keeper),
-            Duty::Finds { finder, .. } => Some(&mut **finder),
-        }
+    pub const fn keeper_mut(&mut self) -> Option<&mut Keeper> {
+        self.keeper.as_mut()
     }
 }
 
 impl Side for Member {
     fn handle_input(&mut self, now: Instant, heard: Heard) {
-        if let Some(side) = self.side() {
-            side.handle_input(now, heard);
+        if let Some(keeper) = &mut self.keeper {
+            keeper.handle_input(now, heard);
         }
     }
 
@@ -139,14 +112,10 @@ impl Side for Member {
         if core::mem::take(&mut self.must_close) {
             return Some(Action::Close);
         }
-        self.side()?.poll_output()
+        self.keeper.as_mut()?.poll_output()
     }
 
     fn next_wake(&self) -> Option<Instant> {
-        match &self.duty {
-            Duty::Idle => None,
-            Duty::Keeps(keeper) => keeper.next_wake(),
-            Duty::Finds { finder, .. } => finder.next_wake(),
-        }
+        self.keeper.as_ref()?.next_wake()
     }
 }

@@ -206,6 +206,7 @@ impl Application for Game {
                 .collect(),
             away: self.away_report(room),
             awaits_host: self.rounds.awaits_host(state),
+            join_code: self.join_code,
             players,
         };
         Message::Presence(report).send(link, room.outbox());

@@ -9,6 +9,7 @@ use alloc::collections::VecDeque;
 use litemap::LiteMap;
 use seesaw_proof::key::{SignedBy, Statement};
 use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::Task;
 use seesaw_room::{Command, Ending, LinkId, Outbox, Output, Room};
@@ -34,6 +35,8 @@ pub(crate) struct Game {
     pub(super) rate_limits: RateLimits,
     /// The entries of each link's last delta, while the room verifies their signatures.
     pub(super) unverified: LiteMap<LinkId, Entries>,
+    /// The join code that this player holds as the host, or that its host has last reported.
+    pub(super) join_code: Option<JoinCode>,
     has_chosen_to_leave: bool,
     /// The player whose removal still waits for its signature, and after which the invitation is to be replaced.
     replaces_invitation_after: Option<PlayerId>,
@@ -52,6 +55,7 @@ impl Game {
             attendance: Attendance::default(),
             rate_limits: RateLimits::default(),
             unverified: LiteMap::new(),
+            join_code: None,
             has_chosen_to_leave: false,
             replaces_invitation_after: None,
             tasks: VecDeque::new(),
@@ -66,6 +70,18 @@ impl Game {
             Action::Control(control) => self.handle_control(room, control),
             Action::NewcomerWaits(waits) => self.rounds.set_newcomer_waits(waits),
             Action::Deciding(is_deciding) => self.rounds.set_deciding(is_deciding),
+            Action::HoldsCode(code) => self.hold_code(room, code),
+        }
+    }
+
+    /// As the host: tells the guests about a new join code.
+    fn hold_code(&mut self, room: &mut Room, code: JoinCode) {
+        if room.role().is_host() && self.join_code != Some(code) {
+            self.join_code = Some(code);
+            // A report names players, whose profiles must arrive first.
+            let (view, out) = room.split();
+            self.replication.flush_all_control(&view, out);
+            room.send_presence_to_all(self);
         }
     }
 

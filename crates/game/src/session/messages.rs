@@ -80,6 +80,7 @@ impl Game {
                 room.receive_presence(self, &mut report.players);
                 self.rounds.receive_votes(report);
                 self.attendance.receive_report(report, now);
+                self.join_code = report.join_code;
             }
             Message::Vote { pause, vote } => {
                 self.run_rounds(room, |rounds, context, _| {

@@ -5,6 +5,7 @@
 mod away;
 mod brought_counts;
 mod hosts;
+mod join_code;
 mod lobby;
 mod meetings;
 mod next_result;

@@ -94,6 +94,7 @@ fn golden() -> Vec<(Message, String)> {
         ready: vec![true],
         away: Some((ROUND, vec![PLAYER])),
         awaits_host: true,
+        join_code: "KTW482".parse().ok(),
     };
     let verdict = Verdict { scores: seal_hash(), missing: vec![(ROUND, PLAYER)], complete: vec![] };
     vec![
@@ -110,7 +111,10 @@ fn golden() -> Vec<(Message, String)> {
             format!("03 abcd 01 0702c801{counted}"),
         ),
         (broadcast(vec![live_count(3)]), "04 abcd 00 01 870602c801".into()),
-        (Message::Presence(report), format!("05 01{P}00 010102 0101 01 0102 01{P} 01")),
+        (
+            Message::Presence(report),
+            format!("05 01{P}00 010102 0101 01 0102 01{P} 01 01 4b5457343832"),
+        ),
         (Message::Vote { pause: ROUND, vote: Vote::Hold }, "06 010202".into()),
         (Message::Gesture(warm_up()), "07 0002c801".into()),
         (Message::Gestures(vec![(PLAYER, react())]), format!("08 01{P}0105")),

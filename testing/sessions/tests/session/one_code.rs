@@ -13,11 +13,11 @@ use game::Admission;
 use game::reception::{Action, Answer, Heard, Knocker, Member, Side, Situation};
 use practice::random::Rng;
 use seesaw_proof::key::Secret;
-use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::{self, JoinCode};
 use seesaw_protocol::limits::SIGNAL_LEASE;
 use seesaw_protocol::name::Name;
+use seesaw_protocol::relay;
 use seesaw_protocol::signalling::{Envelope, Kind, Payload};
 use seesaw_protocol::time::Instant;
 
@@ -86,6 +86,7 @@ impl World {
         }
         world.run(Duration::from_secs(7));
         world.assert_all_show_the_code();
+        assert_eq!(world.sockets, 1 + u64::from(collides), "only the host opens sockets");
         world.serve(Input::Closed { socket: OTHER_GAME });
         world
     }
@@ -150,13 +151,16 @@ impl World {
     }
 
     fn follow(&mut self, place: usize) {
-        let Page { member, host } = &mut self.pages[place];
+        let host = self.pages[place].host;
+        let is_connected = self.connections[place].stalls_until <= self.now;
         let situation = Situation {
-            host: Some(PlayerId::from_random(*host as u64)),
-            is_host: *host == place,
-            is_connected: self.connections[place].stalls_until <= self.now,
-            is_in_round: false,
+            is_host: host == place,
+            is_connected,
+            // The host's report arrives over the link between the two pages.
+            reported_code: if is_connected { self.pages[host].member.code() } else { None },
+            ..Situation::default()
         };
+        let member = &mut self.pages[place].member;
         member.follow(self.now, situation, || secret(&mut self.rng));
         member.keeper_mut().into_iter().for_each(|keeper| keeper.set_admission(Admission::Open));
     }
@@ -196,6 +200,9 @@ impl World {
             let signal = |kind| Heard::Signal(Envelope::bare(kind));
             let Output::Command(command) = output else { continue };
             let (socket, heard) = match command {
+                Command::Send { socket, message, .. } if message.kind == Kind::Open => {
+                    (socket, vec![Heard::Signal(relay::announcement())])
+                }
                 Command::Send { socket, message, .. } => (socket, vec![Heard::Signal(message)]),
                 Command::Refuse { socket, refusal } => {
                     (socket, vec![signal(refusal.kind()), Heard::Closed])
@@ -286,11 +293,10 @@ fn a_knock_is_answered_whenever_a_second_host_gives_the_code_up() {
 }
 
 #[test]
-fn a_display_that_loses_its_network_while_it_asks_has_the_code_afterwards() {
+fn a_display_that_loses_its_network_before_it_has_the_code_has_it_afterwards() {
     for outage in [20, 100] {
         let mut world = World::new(1);
         world.pages[1].member = Member::new(world.link, None);
-        world.follow(1);
         world.connections[1].stalls_until = world.now + Duration::from_secs(outage);
         world.run(Duration::from_secs(outage + 1));
         world.assert_all_show_the_code();

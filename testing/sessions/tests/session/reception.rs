@@ -1,19 +1,21 @@
-//! The sides of the reception, on a server that behaves as PeerServer does.
+//! The sides of the reception, on a server that is as strict as PeerJS's public one.
 
-use std::collections::BTreeMap;
-use std::time::Duration;
+mod public_server;
+mod server;
 
 use game::Admission;
 use game::reception::{
-    Action, Answer, Decider, Finder, Heard, Keeper, Knocker, Member, Remark, Side, Situation,
+    Answer, Decider, Finder, Heard, Keeper, Knocker, Member, Remark, Side, Situation,
 };
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::{Invitation, InviteCode};
 use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::name::Name;
-use seesaw_protocol::signalling::{Envelope, Kind};
 use seesaw_protocol::time::Instant;
+use seesaw_room::Echoes;
+
+use self::server::Server;
 
 const START: Instant = Instant::from_micros(0);
 
@@ -22,69 +24,12 @@ fn link() -> Invitation {
 }
 
 fn keeper() -> Keeper {
-    Keeper::new(START, link(), None, Secret([1; 32]))
+    Keeper::new(START, link(), None, Echoes::Unknown, Secret([1; 32]))
 }
 
 fn knocker(now: Instant, number: u8) -> Knocker {
     let name = Name::clean(&format!("Guest {number}")).expect("the name is visible");
     Knocker::new(now, JoinCode::of(link(), 0), name, None, Secret([number; 32]))
-}
-
-#[derive(Default)]
-struct Server {
-    elapsed: Duration,
-    /// The token and the place of the side that holds each id.
-    ids: BTreeMap<String, (String, usize)>,
-    /// Everything that was passed on.
-    seen: String,
-}
-
-impl Server {
-    fn now(&self) -> Instant {
-        START + self.elapsed
-    }
-
-    /// Lets the sides talk for some seconds. Each keeps its place in the list.
-    fn run(&mut self, secs: u64, sides: &mut [&mut dyn Side]) {
-        for _ in 0..secs * 10 {
-            for at in 0..sides.len() {
-                if sides[at].next_wake().is_some_and(|due| due <= self.now()) {
-                    sides[at].handle_input(self.now(), Heard::Tick);
-                }
-                while let Some(action) = sides[at].poll_output() {
-                    if let Some((to, heard)) = self.carry_out(at, action)
-                        && let Some(side) = sides.get_mut(to)
-                    {
-                        side.handle_input(self.now(), heard);
-                    }
-                }
-            }
-            self.elapsed += Duration::from_millis(100);
-        }
-    }
-
-    fn carry_out(&mut self, side: usize, action: Action) -> Option<(usize, Heard)> {
-        let own = self.ids.iter().find(|(_, held)| held.1 == side).map(|(id, _)| id.clone());
-        match action {
-            Action::Open { id, token } if self.ids.get(&id).is_some_and(|it| it.0 != token) => {
-                Some((side, Heard::Signal(Envelope::bare(Kind::IdTaken))))
-            }
-            Action::Open { id, token } => self.ids.insert(id, (token, side)).and(None),
-            Action::Close => self.ids.remove(&own?).and(None),
-            Action::Send(envelope) => {
-                self.seen += &format!("{envelope:?}");
-                let src = Some(own?);
-                let dst = envelope.dst.clone()?;
-                Some(match self.ids.get(&dst) {
-                    Some(&(_, to)) => (to, Heard::Signal(Envelope { src, ..envelope })),
-                    None => {
-                        let expired = Envelope { src: Some(dst), ..Envelope::bare(Kind::Expire) };
-                        (side, Heard::Signal(expired))
-                    }
-                })
-            }
-        }
-    }
 }
 
 #[test]
@@ -114,7 +59,8 @@ fn a_friend_who_knocks_hears_of_a_round_only_while_one_runs() {
     let mut host = Member::new(link(), None);
     let mut friend = knocker(START, 2);
     for is_in_round in [false, true, true, false] {
-        let situation = Situation { host: None, is_host: true, is_connected: true, is_in_round };
+        let situation =
+            Situation { is_host: true, is_connected: true, is_in_round, ..Situation::default() };
         host.follow(server.now(), situation, || Secret([1; 32]));
         server.run(3, &mut [&mut host, &mut friend]);
         assert_eq!(friend.answer(), Answer::Heard);
@@ -170,7 +116,7 @@ fn a_friend_hears_at_once_that_nobody_answers_and_gets_in_when_the_host_is_back(
     friend.handle_input(server.now(), Heard::Closed);
     server.run(280, &mut [&mut friend]);
 
-    let mut host = Keeper::new(server.now(), link(), None, Secret([1; 32]));
+    let mut host = Keeper::new(server.now(), link(), None, Echoes::Unknown, Secret([1; 32]));
     server.run(60, &mut [&mut friend, &mut host]);
     assert_eq!(host.waiting().count(), 1);
     host.decide(1, true);
@@ -232,7 +178,8 @@ fn a_friend_knocks_again_when_the_network_is_back() {
         assert_eq!(friend.answer(), Answer::Unreachable);
 
         if has_host {
-            let mut host = Keeper::new(server.now(), link(), None, Secret([1; 32]));
+            let mut host =
+                Keeper::new(server.now(), link(), None, Echoes::Unknown, Secret([1; 32]));
             server.run(3, &mut [&mut host, &mut friend]);
         } else {
             server.run(3, &mut [&mut friend]);
@@ -259,7 +206,8 @@ fn a_host_who_wakes_up_is_asked_only_about_those_who_still_knock() {
     server.run(1, &mut [&mut host]);
     let mut gone = knocker(server.now(), 2);
     let actions = std::iter::from_fn(|| gone.poll_output());
-    let queued: Vec<_> = actions.filter_map(|action| server.carry_out(9, action)).collect();
+    let mut queued: Vec<_> = actions.flat_map(|action| server.carry_out(9, action)).collect();
+    queued.retain(|&(side, _)| side == 0);
     assert_eq!(queued.len(), 1);
     server.run(20, &mut []);
 
@@ -274,33 +222,91 @@ fn a_host_who_wakes_up_is_asked_only_about_those_who_still_knock() {
 }
 
 #[test]
-fn a_game_whose_code_is_taken_has_the_next_one_on_every_screen() {
+fn a_game_whose_code_is_taken_has_the_next_one() {
     let mut server = Server::default();
     let mut host = keeper();
     server.ids.insert(JoinCode::of(link(), 0).to_peer_id(), ("of another game".into(), 9));
-    let mut guest = Finder::new(START, link(), None, Secret([2; 32]));
-    server.run(10, &mut [&mut host, &mut guest]);
-    assert_eq!([host.code(), guest.code()], [Some(JoinCode::of(link(), 1)); 2]);
-    assert_eq!(guest.next_wake(), None);
+    server.run(10, &mut [&mut host]);
+    assert_eq!(host.code(), Some(JoinCode::of(link(), 1)));
 }
 
 #[test]
-fn no_code_is_shown_if_the_host_holds_none() {
-    let mut guest = Finder::new(START, link(), None, Secret([2; 32]));
-    Server::default().run(60, &mut [&mut guest]);
-    assert_eq!(guest.code(), None);
-    assert_eq!(guest.next_wake(), None);
+fn a_guest_shows_the_reported_code_of_its_own_invitation_and_opens_no_socket() {
+    let replaced = Invitation { code: InviteCode::from_random(1), ..link() };
+    let [first, second] = [0, 1].map(|attempt| Some(JoinCode::of(link(), attempt)));
+    let mut guest = Member::new(link(), None);
+
+    for (reported_code, expected) in [
+        (None, None),
+        (Some(JoinCode::of(replaced, 0)), None),
+        (second, second),
+        (None, second),
+        (first, first),
+    ] {
+        let situation = Situation { is_connected: true, reported_code, ..Situation::default() };
+        guest.follow(START, situation, || Secret([2; 32]));
+
+        assert_eq!(guest.code(), expected);
+        assert_eq!(guest.poll_output(), None);
+    }
+}
+
+#[test]
+fn a_former_player_finds_only_the_host_of_its_own_game() {
+    let other_game = Invitation { room: RoomId::from_random(8), ..link() };
+    for (hosted, expected) in [(link(), true), (other_game, false)] {
+        let code = Some(JoinCode::of(link(), 0));
+        let mut host = Keeper::new(START, hosted, code, Echoes::Unknown, Secret([1; 32]));
+        let mut visitor = Finder::new(START, link(), Secret([2; 32]));
+
+        Server::default().run(1, &mut [&mut host, &mut visitor]);
+
+        assert_eq!(visitor.has_found_host(), expected);
+        assert_eq!(visitor.next_wake(), None);
+    }
+}
+
+#[test]
+fn a_code_that_is_held_but_never_answered_is_not_called_unknown() {
+    let mut server = Server::default();
+    let code = JoinCode::of(link(), 0).to_peer_id();
+    server.ids.insert(code.clone(), ("of an outdated page".into(), 9));
+    let mut friend = knocker(START, 2);
+
+    server.run(16, &mut [&mut friend]);
+    assert_eq!(friend.answer(), Answer::Unanswered);
+
+    server.ids.remove(&code);
+    server.run(3, &mut [&mut friend]);
+    assert_eq!(friend.answer(), Answer::Unknown);
+
+    let mut reloaded = Keeper::new(server.now(), link(), None, Echoes::Unknown, Secret([1; 32]));
+    server.run(3, &mut [&mut friend, &mut reloaded]);
+    assert_eq!(friend.answer(), Answer::Heard);
+}
+
+#[test]
+fn a_friend_whose_host_has_left_is_told_that_no_game_has_the_code() {
+    let mut server = Server::default();
+    let mut friend = knocker(START, 2);
+    server.run(3, &mut [&mut friend, &mut keeper()]);
+
+    server.ids.remove(&JoinCode::of(link(), 0).to_peer_id());
+    server.run(16, &mut [&mut friend]);
+
+    assert_eq!(friend.answer(), Answer::Unknown);
 }
 
 #[test]
 fn a_glance_at_a_game_that_has_ended_tries_one_code() {
     let mut server = Server::default();
-    let mut visitor = Finder::glance(START, link(), Secret([2; 32]));
+    let mut visitor = Finder::new(START, link(), Secret([2; 32]));
     server.run(60, &mut [&mut visitor]);
     let tried =
         JoinCode::candidates(link()).filter(|code| server.seen.contains(&code.to_peer_id()));
     assert_eq!(tried.count(), 1);
-    assert_eq!(visitor.code(), None);
+    assert!(!visitor.has_found_host());
+    assert_eq!(visitor.next_wake(), None);
 }
 
 #[test]
@@ -308,7 +314,7 @@ fn a_new_host_takes_over_the_code_and_those_who_wait() {
     let mut server = Server::default();
     let mut friend = knocker(START, 2);
     server.run(1, &mut [&mut keeper(), &mut friend]);
-    let mut successor = Keeper::new(server.now(), link(), None, Secret([9; 32]));
+    let mut successor = Keeper::new(server.now(), link(), None, Echoes::Unknown, Secret([9; 32]));
     successor.set_admission(Admission::Open);
     server.run(5, &mut [&mut successor, &mut friend]);
     assert_eq!(friend.answer(), Answer::Admitted(link()));
@@ -395,9 +401,15 @@ fn a_closed_game_refuses_a_knock_after_a_removal_unasked() {
 #[test]
 fn a_knock_after_a_removal_passes_another_game_that_has_the_first_code() {
     let other_game = Invitation { room: RoomId::from_random(8), ..link() };
-    let mut other_host =
-        Keeper::new(START, other_game, Some(JoinCode::of(link(), 0)), Secret([3; 32]));
-    let mut host = Keeper::new(START, link(), Some(JoinCode::of(link(), 1)), Secret([1; 32]));
+    let mut other_host = Keeper::new(
+        START,
+        other_game,
+        Some(JoinCode::of(link(), 0)),
+        Echoes::Unknown,
+        Secret([3; 32]),
+    );
+    let mut host =
+        Keeper::new(START, link(), Some(JoinCode::of(link(), 1)), Echoes::Unknown, Secret([1; 32]));
     let mut pest = removed_knocker(START);
 
     Server::default().run(1, &mut [&mut other_host, &mut host, &mut pest]);

@@ -9,7 +9,7 @@ use js_sys::{ArrayBuffer, Uint8Array};
 use seesaw_protocol::limits::{QUEUED_SIGNALS, SIGNAL_BYTES, SIGNAL_LEASE};
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::relay::{self, FRAME_BYTES};
-use seesaw_protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload};
+use seesaw_protocol::signalling::{CLIENT_VERSION, CLOSE_REPLACED, Envelope, Kind, Payload};
 use seesaw_room::logging::{Log, server_text};
 use seesaw_room::transport::limits::SOCKET_BACKLOG_BYTES;
 use seesaw_room::{Input, SocketId};
@@ -36,7 +36,7 @@ thread_local! {
 /// A socket that is open or being opened. Dropping it closes it, and nothing more is reported.
 pub struct Socket {
     inner: Rc<Inner>,
-    _listeners: [EventListener; 4],
+    _listeners: [EventListener; 5],
 }
 
 struct Inner {
@@ -69,6 +69,9 @@ impl Socket {
             None => (WebSocket::new(&url).inspect_err(log_invalid_url)?, None),
         };
         socket.set_binary_type(BinaryType::Arraybuffer);
+        if Url::new(&url)?.host() != window().location().host()? {
+            sink(Input::ForeignServer);
+        }
 
         let inner = Rc::new(Inner {
             id,
@@ -84,12 +87,16 @@ impl Socket {
             let target = inner.socket.clone();
             EventListener::new(&target, kind, move |event| handle(&inner, event))
         };
+        let sink = Rc::clone(&inner.sink);
         let listeners = [
             on("open", |inner, _| inner.on_open()),
             on("message", Inner::on_message),
             // `close` always follows an error, but possibly much later.
             on("error", |inner, _| inner.on_error()),
             on("close", Inner::on_close),
+            EventListener::new(&window(), "online", move |_| {
+                sink(Input::NetworkChanged { socket: id });
+            }),
         ];
 
         // Replay what the server sent before these listeners existed.
@@ -231,7 +238,9 @@ pub(super) fn url(id: &str, token: &str) -> Result<String, JsValue> {
     // A server that supports neither leases nor the relay ignores both parameters.
     let lease = SIGNAL_LEASE.as_secs();
     let relay = relay::PARAMETER;
-    Ok(format!("{scheme}{rest}&id={id}&token={token}&lease={lease}&{relay}=1"))
+    Ok(format!(
+        "{scheme}{rest}&id={id}&token={token}&version={CLIENT_VERSION}&lease={lease}&{relay}=1"
+    ))
 }
 
 /// The URL of an HTTP route of the signalling server.
