@@ -9,7 +9,9 @@
 
   var BROWSERS = 'Chrome 94, Firefox 102, Safari 16, iOS 16';
 
-  /** @type {Record<string, {old: string, off: string, failed: string}>} */
+  var SERVE_COMMAND = 'python3 -m http.server --directory dist';
+
+  /** @type {Record<string, {old: string, off: string, failed: string, file: string}>} */
   var TEXTS = {
     en: {
       old: 'This browser can’t run the game. It needs WebAssembly, and one of these or a newer one: ',
@@ -17,6 +19,7 @@
         'WebAssembly is switched off, and the game needs it. On an iPhone, iPad or Mac the likely cause is ' +
         'Lockdown Mode: turn it off for this site. Elsewhere, check the browser’s security settings.',
       failed: 'The game could not be loaded. Load the page again, or try another browser.',
+      file: 'These files need a web server. In the project’s folder, run this and open http://localhost:8000: ',
     },
     es: {
       old: 'Este navegador no puede ejecutar el juego. Hace falta WebAssembly y uno de estos o uno más nuevo: ',
@@ -24,6 +27,7 @@
         'WebAssembly está desactivado y el juego lo necesita. En un iPhone, iPad o Mac la causa probable es el ' +
         'modo de aislamiento: desactívalo para este sitio. Si no, revisa los ajustes de seguridad del navegador.',
       failed: 'No se pudo cargar el juego. Vuelve a cargar la página o prueba con otro navegador.',
+      file: 'Estos archivos necesitan un servidor web. En la carpeta del proyecto, ejecuta esto y abre http://localhost:8000: ',
     },
     de: {
       old: 'In diesem Browser läuft das Spiel nicht. Es braucht WebAssembly und einen von diesen oder einen neueren: ',
@@ -31,6 +35,7 @@
         'WebAssembly ist ausgeschaltet, und das Spiel braucht es. Auf iPhone, iPad oder Mac liegt das meist am ' +
         'Blockierungsmodus: Schalte ihn für diese Seite aus. Prüfe sonst die Sicherheitseinstellungen des Browsers.',
       failed: 'Das Spiel konnte nicht geladen werden. Lade die Seite neu oder versuche einen anderen Browser.',
+      file: 'Diese Dateien brauchen einen Webserver. Führe im Projektordner dies aus und öffne http://localhost:8000: ',
     },
   };
 
@@ -60,6 +65,12 @@
     document.documentElement.setAttribute('data-shell', 'short');
   }
 
+  if (location.protocol === 'file:') {
+    addEventListener('DOMContentLoaded', function () {
+      say(TEXTS[language].file + SERVE_COMMAND);
+    });
+    return;
+  }
   if (!isSupported()) {
     addEventListener('DOMContentLoaded', function () {
       say(isSwitchedOff ? TEXTS[language].off : TEXTS[language].old + BROWSERS + '.');
