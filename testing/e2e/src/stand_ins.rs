@@ -4,15 +4,14 @@
 use std::{
     io::ErrorKind,
     net::{Ipv4Addr, UdpSocket},
-    path::Path,
 };
 
 use anyhow::Result;
 
-use crate::{flaky_proxy::FlakyProxy, peer_server::PeerServer};
-
-/// The name of PeerJS's public server.
-pub(crate) const PEERJS: &str = "0.peerjs.com";
+use crate::{
+    flaky_proxy::FlakyProxy,
+    public_server::{PEERJS, PublicServer},
+};
 
 /// The pattern for the name of Cloudflare's STUN server. WebRTC appends a dot to a name before it is resolved.
 pub(crate) const STUN: &str = "stun.cloudflare.com*";
@@ -20,19 +19,19 @@ pub(crate) const STUN: &str = "stun.cloudflare.com*";
 /// Chromium's rules for names do not change the port of a STUN server.
 const STUN_PORT: u16 = 3478;
 
-/// The official `PeerServer` in place of the public one, and a socket that receives STUN requests without answering.
+/// A server with the rules of PeerJS's public one, and a socket that receives STUN requests without answering.
 #[derive(Debug)]
 pub struct StandIns {
-    _peer_server: PeerServer,
+    server: PublicServer,
     proxy: FlakyProxy,
     stun: UdpSocket,
 }
 
 impl StandIns {
-    /// Starts the stand-ins, with their files in `folder`. Returns `None` on a machine with a single loopback address.
-    pub(crate) async fn start(folder: &Path) -> Result<Option<Self>> {
-        let peer_server = PeerServer::start_like_the_public_one(folder).await?;
-        let proxy = FlakyProxy::start(peer_server.port()).await?;
+    /// Starts the stand-ins. Returns `None` on a machine with a single loopback address.
+    pub(crate) async fn start() -> Result<Option<Self>> {
+        let server = PublicServer::start().await?;
+        let proxy = FlakyProxy::start(server.port()).await?;
 
         // The port is fixed, so each test needs an address of its own. No other test has the proxy's port.
         let [high, low] = proxy.address().port().to_be_bytes();
@@ -42,7 +41,7 @@ impl StandIns {
             Err(error) => return Err(error.into()),
         };
         stun.set_nonblocking(true)?;
-        Ok(Some(Self { _peer_server: peer_server, proxy, stun }))
+        Ok(Some(Self { server, proxy, stun }))
     }
 
     /// Chromium's rules that lead the public names to the stand-ins.
@@ -52,7 +51,13 @@ impl StandIns {
         Ok(format!("MAP {PEERJS} {signalling}, MAP {STUN} {stun}"))
     }
 
-    /// The proxy in front of the `PeerServer`, which counts its connections and can block them.
+    /// The signalling server.
+    #[must_use]
+    pub fn server(&self) -> &PublicServer {
+        &self.server
+    }
+
+    /// The proxy in front of the signalling server, which counts its connections and can block them.
     #[must_use]
     pub fn signalling(&self) -> &FlakyProxy {
         &self.proxy

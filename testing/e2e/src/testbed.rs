@@ -235,7 +235,7 @@ impl Testbed {
     /// Starts stand-ins for the public servers, which further players in Chromium reach under those servers' names.
     /// Returns `None`, and marks the test as skipped, on a machine that can't have them.
     pub async fn start_stand_ins(&self) -> Result<Option<Rc<StandIns>>> {
-        let stand_ins = StandIns::start(&self.path("stand-ins")).await?.map(Rc::new);
+        let stand_ins = StandIns::start().await?.map(Rc::new);
         if stand_ins.is_none() {
             harness::skip::because("it needs loopback addresses besides 127.0.0.1");
         }

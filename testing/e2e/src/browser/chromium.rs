@@ -12,7 +12,8 @@ use super::{
     client::START_TIMEOUT,
     launch::{Device, LaunchConfig, Motion},
 };
-use crate::stand_ins::{PEERJS, STUN, StandIns};
+use crate::public_server::PEERJS;
+use crate::stand_ins::{STUN, StandIns};
 
 /// Headless, without network traffic of its own, and independent of the graphics card.
 const FLAGS: [&str; 13] = [

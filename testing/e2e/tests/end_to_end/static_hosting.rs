@@ -164,9 +164,9 @@ async fn reload_with_half_open_sockets(
     proxy: &FlakyProxy,
     players @ [ana, ben]: &[Rc<Player>; 2],
 ) -> Result<()> {
-    // Ana has her own address, the host’s and the code. Ben has knocked, has his own, and has asked for the code.
+    // Ana has her own address, the host’s and the code. Ben has knocked, and has his own address.
     let sockets = proxy.opened();
-    ensure!(sockets == 6, "there are {sockets} sockets");
+    ensure!(sockets == 5, "there are {sockets} sockets");
     proxy.cut(4..5)?;
     ben.browser().reload().await?;
     ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;

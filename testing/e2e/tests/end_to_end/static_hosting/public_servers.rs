@@ -1,5 +1,7 @@
 //! The unchanged app on a file server, where it offers public servers. Stand-ins on this machine have their names.
 
+mod own_messages;
+
 use std::{fs, net::UdpSocket, rc::Rc};
 
 use anyhow::{Context, Result, ensure};
@@ -19,16 +21,27 @@ const COMMAND: &str = "cargo run --package server -- --lan --dist dist";
 /// The signalling server of an unchanged page.
 const OWN_SITE: &str = "peerjs?key=peerjs";
 
-/// Runs a test with the stand-ins, on a file server that has the app in the testbed's folder `site`.
 fn on_file_server(run: impl AsyncFnOnce(&Testbed, &StandIns) -> Result<()>) -> Result<()> {
-    run_test(async |testbed| {
-        let Some(public) = testbed.start_stand_ins().await? else { return Ok(()) };
-        let site = testbed.keep(StaticSite::start(&testbed.path("site"), OWN_SITE).await?);
-        testbed.set_home(site.address());
-        // Trunk writes no such file.
-        fs::remove_file(testbed.path("site/ice"))?;
-        run(testbed, &public).await
-    })
+    run_test(async |testbed| with_file_server(testbed, run).await)
+}
+
+/// Runs a test with the stand-ins, on a file server that has the app in the testbed's folder `site`. The test fails if
+/// a page sends the public server anything that PeerJS would not send.
+async fn with_file_server(
+    testbed: &Testbed,
+    run: impl AsyncFnOnce(&Testbed, &StandIns) -> Result<()>,
+) -> Result<()> {
+    let Some(public) = testbed.start_stand_ins().await? else { return Ok(()) };
+    let site = testbed.keep(StaticSite::start(&testbed.path("site"), OWN_SITE).await?);
+    testbed.set_home(site.address());
+    // Trunk writes no such file.
+    fs::remove_file(testbed.path("site/ice"))?;
+
+    let result = run(testbed, &public).await;
+
+    let offences = public.server().offences();
+    ensure!(offences.is_empty(), "the public server has closed sockets: {offences:#?}");
+    result
 }
 
 /// A player whose console may report the routes that a file server lacks.
@@ -140,6 +153,43 @@ fn a_friend_with_the_code_and_a_tv_accept_for_themselves() -> Result<()> {
         ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
         tv.browser().steer_to(ACCEPT).await?;
         tv.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
+    })
+}
+
+#[test]
+fn the_way_back_finds_the_game() -> Result<()> {
+    on_file_server(async |testbed, _| {
+        let ana = visitor(testbed, "Ana", Device::Desktop).await?;
+        let ben = visitor(testbed, "Ben", Device::Desktop).await?;
+        ben.request_to_join(&start_game(&ana).await?).await?;
+        accept(&ben).await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
+
+        ben.open_landing_page().await?;
+
+        ben.browser().find(Role::Button, "Back to your game").await.map(drop)
+    })
+}
+
+#[test]
+fn the_files_say_that_they_need_a_web_server() -> Result<()> {
+    const SERVE: &str = "python3 -m http.server --directory dist";
+    on_file_server(async |testbed, _| {
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        for refusal in
+            ["CORS policy", "Failed to load resource", "was preloaded", "Failed to fetch"]
+        {
+            ana.browser().ignore_console(refusal);
+        }
+
+        ana.browser()
+            .open(&format!("file://{}", testbed.path("site/index.html").display()))
+            .await?;
+
+        ana.wait_for_text("These files need a web server").await?;
+        ana.wait_for_text(SERVE).await?;
+        ensure!(include_str!("../../../../../README.md").contains(SERVE), "the README differs");
+        Ok(())
     })
 }
 
