@@ -3,7 +3,8 @@
 # Two optional repository variables name the servers:
 #   SEESAW_SIGNALLING  a PeerServer's WebSocket with its key, such as wss://peers.example/peerjs?key=peerjs
 #   SEESAW_STUN        STUN servers, separated by spaces or commas, such as stun:stun.example:3478
-# Without SEESAW_SIGNALLING, the page offers only the games on one device.
+# Without SEESAW_SIGNALLING, the page offers each player the public servers. With the value `none`, it offers only the
+# games on one device.
 name: Pages
 
 on:
@@ -39,8 +40,11 @@ jobs:
           STUN: ${{ vars.SEESAW_STUN }}
         shell: bash
         run: |
-          options=(--no-signalling)
-          if [[ -n "$SIGNALLING" ]]; then options=(--signalling "$SIGNALLING"); fi
+          case "${SIGNALLING,,}" in
+            "") options=() ;;
+            none) options=(--no-signalling) ;;
+            *) options=(--signalling "$SIGNALLING") ;;
+          esac
           for url in ${STUN//,/ }; do options+=(--stun "$url"); done
           cargo xtask zip "${options[@]}"
           unzip -q target/seesaw.zip -d target/site
