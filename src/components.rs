@@ -29,7 +29,7 @@ pub(crate) use results::facts::{awards, facts};
 pub(crate) use results::line_up::{line_up, pressed};
 pub(crate) use results::progress::{pace_beside_best, recent_scores};
 pub(crate) use results::scorecard::scorecard;
-pub(crate) use results::standings::{Column, ScoreTable, columns_of_result};
+pub(crate) use results::standings::{Column, ScoreTable, columns_of_result, columns_of_shares};
 pub(crate) use results::steps::steps;
 pub(crate) use results::story::{RoundStory, standing};
 pub(crate) use round::canvas;

@@ -31,7 +31,9 @@ mod number;
 mod pause;
 mod place;
 mod result;
+mod rules;
 mod scorecard;
+mod shares;
 mod show;
 mod standing;
 mod statistics;
@@ -58,7 +60,7 @@ pub(crate) use language::{
     Language, current_language, language_of_tag, languages, offer, set_language,
 };
 pub(crate) use name::{isolated, name};
-pub(crate) use number::{counts, decimal, more_players, team_numbers};
+pub(crate) use number::{counts, decimal, more_players, or_dash, team_numbers};
 pub(crate) use pause::{lack, settings};
 pub(crate) use place::{
     Step, came_close, caption, matches_won, ordinal, own_place, place_in_a_line, steps, team,
@@ -67,9 +69,12 @@ pub(crate) use result::{
     against_best, award, best_before, caveats, challenged, draw, ended_by, excluded_presses,
     in_words, new_best, pot_from_sums, pot_in_short, why, won_alone,
 };
+pub(crate) use rules::{how_to_win, party_rule};
 pub(crate) use scorecard::{Cell, ScorecardText};
 pub(crate) use seesaw_catalogue::{fill, fill_in};
-pub(crate) use show::{feat, late_start, special, stakes, timing, title};
+pub(crate) use show::{
+    blind_finish, feat, late_start, own_late_start, special, stakes, timing, title,
+};
 pub(crate) use standing::{coming_up, outlook, round_note};
 pub(crate) use statistics::statistics;
 pub(crate) use words::Words;
@@ -116,7 +121,7 @@ pub(crate) fn who_won(words: &Words, snapshot: &Snapshot) -> String {
 
 fn round_won(words: &Words, names: &[impl AsRef<str>], round: u8) -> String {
     let template = match names {
-        [] => return fill_in(words.nobody_scores(), &[], &[round.into()]),
+        [] => return fill_in(words.nobody_wins_round(), &[], &[round.into()]),
         [_] => words.one_wins_round(),
         _ => words.several_win_round(),
     };
@@ -217,7 +222,7 @@ pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot, mode: GameMod
         News::SoonOver => words.soon_over().into(),
         News::TimeUp => words.time_up().into(),
         News::RoundOver { .. } | News::MatchOver { .. } => outcome(words, snapshot, mode),
-        News::StartsLate => words.you_start_late().into(),
+        News::StartsLate => own_late_start(words, snapshot).into(),
         News::HeldBack => words.held_back().into(),
         News::MatchEnded | News::PauseEnds => String::new(),
     }
@@ -241,7 +246,10 @@ fn outcome(words: &Words, snapshot: &Snapshot, mode: GameMode) -> String {
     // Between teams a player's points decide nothing.
     let has_points = snapshot.teams.is_none() || matches!(snapshot.phase, Phase::Result { .. });
     let me = snapshot.player(snapshot.me).filter(|me| me.rank > 0 && has_points);
-    let own = me.map(|me| fill_in(template, &[&score(words, me)], &[me.rank.into()]));
+    let own = me.map(|me| match view_model::earned_place(snapshot, me) {
+        Some(place) => fill_in(template, &[&score(words, me)], &[place.into()]),
+        None => words.you_got_nothing().into(),
+    });
     let draw = if mode == GameMode::Practice { draw(words, snapshot) } else { None };
     let verdict = draw.unwrap_or_else(|| who_won(words, snapshot)) + ".";
     let sentences: Vec<_> = [Some(verdict), own, standing::spoken_standings(words, snapshot)]
@@ -302,7 +310,7 @@ mod tests {
     #[test]
     fn any_number_of_winners_is_named() {
         let words = &Words::english();
-        assert_eq!(round_won(words, &[""; 0], 1), "Nobody scores in round 1");
+        assert_eq!(round_won(words, &[""; 0], 1), "Nobody wins round 1");
         assert_eq!(round_won(words, &["Ana"], 1), "Ana wins round 1");
         assert_eq!(round_won(words, &["Ana", "Ben"], 2), "Ana and Ben win round 2");
         assert_eq!(match_won(words, &["Ana", "Ben", "Cid"]), "Ana, Ben and Cid win the match");
@@ -344,6 +352,19 @@ mod tests {
             "Ana wins the match."
         );
         assert_eq!(news(words, News::Count(3), &snapshot, GameMode::Online), "3");
+    }
+
+    #[test]
+    fn a_player_without_a_press_is_told_no_place() {
+        let players = view_model::tests::snapshot(&[("Ana", 0), ("Ben", 0)]);
+        let podium = view_model::tests::podium_after(players, &[&[0, 0]]);
+        let phase = Phase::Result { winners: Vec::new(), last: true };
+        let result = Snapshot { phase, ..podium.clone() };
+
+        let said = |snapshot| outcome(&Words::english(), snapshot, GameMode::Online);
+
+        assert_eq!(said(&result), "Nobody wins round 1. Your score is 0.");
+        assert!(said(&podium).starts_with("Nobody wins the match. Your score is 0."));
     }
 
     #[test]

@@ -63,7 +63,7 @@ pub(crate) use shared::character::{Character, Mood, Stroke};
 pub(crate) use shared::connection::ConnectionQuality;
 pub(crate) use shared::contact::Contact;
 pub(crate) use shared::page::Page;
-pub(crate) use shared::place::{Gap, Place, TieBreak, place_of};
+pub(crate) use shared::place::{Gap, Place, TieBreak, earned_place, place_of};
 pub(crate) use shared::player::{
     Lack, can_start_match, has_won, is_draw, is_reconnecting_on_podium, keep_row_order, lack,
     lacks_opponent, on_podium, taken_colours, waited_for, winners,

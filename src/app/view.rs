@@ -32,6 +32,7 @@ impl App {
             extra_keys: preferences::wants_extra_keys(),
             one_key: preferences::wants_one_key(),
             statistics: None,
+            settings: None,
             scores_of: Some(self.suggestion.name.clone()).filter(|it| Scores::of(it).exist()),
             on_forget: ctx.link().callback(|()| Msg::ForgetScores),
             on_choice: ctx.link().callback(Msg::PreferenceChosen),

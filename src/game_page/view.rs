@@ -132,6 +132,7 @@ impl GamePage {
             html! {
                 <Preferences {sounds} extra_keys={preferences::wants_extra_keys()}
                     one_key={preferences::wants_one_key()} statistics={props.statistics} on_choice={&props.on_preference}
+                    settings={self.layers.front().snapshot().map(|it| it.settings)}
                     scores_of={self.layers.front().name_for_scores().filter(has_scores)}
                     on_forget={self.to_front(ctx).reform(|()| entry::Msg::ForgetScores)} />
             }

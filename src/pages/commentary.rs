@@ -27,7 +27,9 @@ pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty
             words.you_watch_the_last().into()
         }
         _ if !plays => words.you_watch().into(),
-        _ if snapshot.starts_late => html! { <strong>{ words.you_start_late() }</strong> },
+        _ if snapshot.starts_late => {
+            html! { <strong>{ text::own_late_start(words, snapshot) }</strong> }
+        }
         _ if is_red => html! { <strong class="alarm">{ words.stop() }</strong> },
         // A foul that costs a wait is shown during that wait. The metronome tells of a missed beat.
         Phase::Playing { .. }

@@ -94,8 +94,8 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
 fn numbers(words: &Words, snapshot: &Rc<Snapshot>, card: Scorecard<'_>) -> Html {
     // Between teams the points decide nothing.
     let columns: &[_] = match snapshot.teams {
-        Some(_) => &[Column::Total],
-        None => &[Column::Place, Column::Total, Column::Points],
+        Some(_) => &[Column::TotalScore],
+        None => &[Column::Place, Column::TotalScore, Column::Points],
     };
     // The sums of the players' scores do not show which team has won.
     let note = snapshot.teams.and_then(|_| ScorecardText { words, snapshot, card }.note());
@@ -104,6 +104,8 @@ fn numbers(words: &Words, snapshot: &Rc<Snapshot>, card: Scorecard<'_>) -> Html 
             <ScoreTable {snapshot} label={words.final_standings()} {columns} />
             if snapshot.teams.is_some() {
                 <p class="why">{ words.team_rule() }{ " " }{ note }</p>
+            } else if snapshot.settings.party() {
+                <p class="why">{ words.how_to_win_party() }</p>
             }
             if snapshot.late > 0 {
                 <p class="why">{ text::fill_in(words.late(), &[], &[snapshot.late]) }</p>

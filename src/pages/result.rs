@@ -9,8 +9,8 @@ use yew::prelude::*;
 
 use super::parts::{MainAction, Waiting, after_result, end_match, rest, trouble};
 use crate::components::{
-    Frame, ReactionSheet, RoundStory, ScoreTable, Sheet, columns_of_result, confetti, dots, facts,
-    line_up, round_chart, standing, use_words,
+    Frame, ReactionSheet, RoundStory, ScoreTable, Sheet, columns_of_result, columns_of_shares,
+    confetti, dots, facts, line_up, round_chart, standing, use_words,
 };
 use crate::text::{self, Words};
 use crate::view_model::{self, Best, Page, Recording, Scorecard};
@@ -82,6 +82,9 @@ fn round_details(words: &Words, snapshot: &Rc<Snapshot>, recording: &Recording) 
     html! {
         <Sheet name={words.all_scores()} class="numbers" button_class="quiet">
             <p class="why" data-pot={snapshot.pot.to_string()}>{ text::why(words, snapshot, winners) }</p>
+            if let Some(columns) = columns_of_shares(snapshot, *last) {
+                <ScoreTable {snapshot} label={words.points()} {columns} />
+            }
             <ScoreTable {snapshot} label={words.results()} columns={columns_of_result(snapshot, *last)} />
             <p class="hint">{ text::pot_from_sums(words, snapshot) }</p>
             { facts(words, snapshot) }

@@ -17,8 +17,11 @@ pub(crate) fn Undecided(ControlProps { snapshot, on_control }: &ControlProps) ->
     let problem = words.undecided();
     let next = after_result(words, snapshot);
     let is_round = matches!(snapshot.phase, Phase::Result { .. });
-    let columns: &[_] =
-        if is_round { &[Column::Left, Column::Right, Column::Balanced] } else { &[Column::Total] };
+    let columns: &[_] = if is_round {
+        &[Column::Left, Column::Right, Column::Balanced]
+    } else {
+        &[Column::TotalScore]
+    };
     // A page without the server has probably lost its own network while the others play on, so it must not give up.
     let gives_up = snapshot.is_host() && !view_model::is_cut_off(snapshot) && next.is_none();
     html! {

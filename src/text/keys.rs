@@ -29,12 +29,12 @@ impl Keys {
         }
     }
 
-    /// The three rules of the game. On a site without a server, the first names the games that need none.
+    /// The rules that hold in every match. On a site without a server, the first names the games that need none.
     #[must_use]
-    pub(crate) fn rules(self, words: &Words, lacks_server: bool) -> [&'static str; 3] {
+    pub(crate) fn rules(self, words: &Words, lacks_server: bool) -> [&'static str; 2] {
         let start =
             if lacks_server { words.start_without_server() } else { words.start_with_server() };
-        [start, self.choose(words.how_to_score()), words.how_to_win()]
+        [start, self.choose(words.how_to_score())]
     }
 
     /// The keys of a player of a duel. The one key plays for the player who has the arrows.

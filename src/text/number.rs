@@ -65,6 +65,12 @@ pub(super) const fn is_rounded(per_head: u64) -> bool {
     !per_head.is_multiple_of(WHOLE / 100)
 }
 
+/// A number, or a dash if there is none.
+#[must_use]
+pub(crate) fn or_dash(number: Option<u32>) -> String {
+    number.map_or_else(|| "–".into(), |number| number.to_string())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

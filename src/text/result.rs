@@ -6,6 +6,7 @@ use seesaw_protocol::name::Name;
 
 use super::name::with_number;
 use super::place::names;
+use super::shares::explain_shares;
 use super::{Words, fill, fill_in, isolated, joined, listing, name, round_won};
 use crate::view_model::chart::Leader;
 use crate::view_model::{self, Achievement, Award, Best, Deed, GameView, Progress, Scorecard};
@@ -156,8 +157,10 @@ pub(crate) fn award(words: &Words, award: Award, name: &str, card: Scorecard<'_>
 
 fn reason(words: &Words, snapshot: &Snapshot, winners: &[PlayerId]) -> String {
     let pot = snapshot.pot;
-    if snapshot.settings.party() {
-        return fill_in(words.pot_is_shared(), &[], &[pot]);
+    if snapshot.settings.party()
+        && let Some(round) = snapshot.round_result()
+    {
+        return explain_shares(words, snapshot.settings, round);
     }
     let Some(winner) = winners.first().and_then(|&id| snapshot.player(id)) else {
         return fill_in(words.nobody_takes_pot(), &[], &[pot]);

@@ -1,6 +1,5 @@
 //! The texts of a scorecard. On the podium, they add up to the numbers on the steps.
 
-use game::party::RoundKind;
 use game::team::Team;
 use game::{Phase, PlayerSnapshot, Snapshot};
 
@@ -123,7 +122,7 @@ impl ScorecardText<'_> {
     }
 
     fn is_final(self, round: u8) -> bool {
-        RoundKind::of(self.snapshot.settings, round) == RoundKind::Final
+        self.snapshot.settings.is_final(round)
     }
 }
 

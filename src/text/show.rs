@@ -8,7 +8,7 @@ use game::{Phase, Snapshot};
 
 use super::attendance::who_waits;
 use super::number::seconds;
-use super::{Words, arrow, decimal, fill, fill_in, listing, name, round_of};
+use super::{Words, arrow, decimal, fill, fill_in, name, round_of};
 use crate::view_model::{self, Feat, Penalty};
 
 /// The name and the rule of what makes the present round special, if anything does.
@@ -20,12 +20,23 @@ pub(crate) fn special(words: &Words, snapshot: &Snapshot) -> Option<(&'static st
         return Some(of_twist(twist));
     }
     if snapshot.round_kind() == RoundKind::Chase {
-        return Some((words.chase(), words.chase_rule()));
+        let rule = if settings.teams() { words.chase_rule_of_teams() } else { words.chase_rule() };
+        return Some((words.chase(), rule));
     }
     if settings.twist() == Some(Twist::Blind) {
         return Some(of_twist(Twist::Blind));
     }
     settings.teams().then(|| (words.two_teams(), words.team_rule()))
+}
+
+/// The rule of a blind finish, in a round that is [announced](special) by another name.
+#[must_use]
+pub(crate) fn blind_finish(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    if snapshot.settings.twist() != Some(Twist::Blind) || snapshot.round_kind() == RoundKind::Plain
+    {
+        return None;
+    }
+    Some(format!("{}. {}", words.twist_blind(), words.blind_rule()))
 }
 
 /// What the present round is played for, if it is a final or takes the pot of an earlier round.
@@ -66,12 +77,18 @@ pub(super) fn final_rule(words: &Words, snapshot: &Snapshot) -> &'static str {
 #[must_use]
 pub(crate) fn late_start(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let late = snapshot.late_start()?;
-    let players: Vec<_> = late.players.iter().filter_map(|&id| snapshot.player(id)).collect();
-    let names: Vec<_> = match players.first().and_then(|player| super::team(words, player.team)) {
-        Some(team) => vec![team.into()],
-        None => players.iter().map(|player| name(words, snapshot, player)).collect(),
-    };
-    Some(fill(words.starts_late(), &[&listing(words, &names), &seconds(words, late.by)]))
+    let player = snapshot.player(*late.players.first()?)?;
+    let by = seconds(words, late.by);
+    Some(match super::team(words, player.team) {
+        Some(team) => fill(words.team_starts_late(), &[team, &by]),
+        None => fill(words.fastest_starts_late(), &[&name(words, snapshot, player), &by]),
+    })
+}
+
+/// What a player is told who starts late.
+#[must_use]
+pub(crate) fn own_late_start(words: &Words, snapshot: &Snapshot) -> &'static str {
+    if snapshot.settings.teams() { words.your_team_starts_late() } else { words.you_start_late() }
 }
 
 /// The sentence about a player's round.
@@ -103,7 +120,7 @@ pub(crate) fn title(words: &Words, snapshot: Option<&Snapshot>, knocker: Option<
             fill_in(words.round_starts_in(), &[], &[view_model::count(snapshot, *left)])
         }
         (Some((snapshot, Phase::Playing { .. })), _) if snapshot.starts_late => {
-            words.you_start_late().into()
+            own_late_start(words, snapshot).into()
         }
         (Some((snapshot, Phase::Playing { .. })), _) => {
             format!("{} {}", words.go(), round_of(words, snapshot))
@@ -203,15 +220,30 @@ mod tests {
     }
 
     #[test]
+    fn each_card_of_a_party_match_names_its_blind_finish_once() {
+        let words = &Words::english();
+        let mut snapshot = snapshot(&[("Ana", 0)]);
+        snapshot.settings = snapshot.settings.with_party(true).with_twist(Some(Twist::Blind));
+        for round in 1..=3 {
+            snapshot.round = round;
+
+            let (name, _) = special(words, &snapshot).unwrap();
+            let card = name.to_owned() + &blind_finish(words, &snapshot).unwrap_or_default();
+
+            assert_eq!(card.matches("Blind finish").count(), 1, "round {round}");
+        }
+    }
+
+    #[test]
     fn the_late_start_of_a_short_round_is_not_rounded_up() {
         let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
         snapshot = view_model::tests::podium_after(snapshot, &[&[9, 4]]);
         snapshot.phase = Phase::Result { winners: Vec::new(), last: false };
         for (secs, language, expected) in [
-            (5, "en", "Ana starts 1 s late"),
-            (8, "en", "Ana starts 1.6 s late"),
-            (9, "de", "Ana startet 1,8 s später"),
-            (60, "en", "Ana starts 3 s late"),
+            (5, "en", "Fastest so far: Ana starts 1 s late"),
+            (8, "en", "Fastest so far: Ana starts 1.6 s late"),
+            (9, "de", "Bisher am schnellsten: Ana startet 1,8 s später"),
+            (60, "en", "Fastest so far: Ana starts 3 s late"),
         ] {
             snapshot.settings = snapshot.settings.with_party(true).with_round_secs(secs);
             assert_eq!(late_start(words_of(language), &snapshot).unwrap(), expected);

@@ -11,8 +11,8 @@ use super::show::final_rule;
 use super::{Words, fill, fill_in, late_start, listing, name};
 use crate::view_model::{self, Gap, Goal};
 
-/// What the scores of a round do not say by themselves: that those of teams are averages, or what has broken a tie with
-/// the reader's nearest rival. A shared screen speaks of the winner's tie.
+/// What the scores of a round do not say by themselves: that those of teams are averages, why there are points without
+/// a score, or what has broken a tie with the reader's nearest rival. A shared screen speaks of the winner's tie.
 #[must_use]
 pub(crate) fn round_note(words: &Words, snapshot: &Snapshot) -> Option<String> {
     if let Some(teams) = snapshot.teams {
@@ -23,6 +23,12 @@ pub(crate) fn round_note(words: &Words, snapshot: &Snapshot) -> Option<String> {
             note = format!("{note}. {}", words.final_counts_double());
         }
         return (left + right > 0).then_some(note);
+    }
+    if let Some(round) = snapshot.round_result()
+        && round.outcome.winners.is_empty()
+        && round.players.iter().any(|player| player.points > 0)
+    {
+        return Some(words.shares_without_score().into());
     }
     let player = reader(snapshot).or(snapshot.players.first())?;
     let rival = view_model::place_of(snapshot, player)?.rival?;
@@ -228,6 +234,19 @@ mod tests {
             let mut snapshot = result(reader);
             snapshot.players[1].balanced = 76;
             assert!(story(&snapshot).starts_with("Ana has the same score, but leans more"));
+        }
+    }
+
+    #[test]
+    fn points_without_a_score_are_explained() {
+        let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
+        let tallies = [(snapshot.me, rules::Tally { positive: 3, negative: 0 })];
+        for (is_party, is_explained) in [(true, true), (false, false)] {
+            snapshot.settings = snapshot.settings.with_party(is_party);
+            let round = (snapshot.round_id(), tallies.into_iter().collect());
+            snapshot.result = game::result::MatchResult::new(snapshot.settings, &[], [round]);
+
+            assert_eq!(round_note(&Words::english(), &snapshot).is_some(), is_explained);
         }
     }
 

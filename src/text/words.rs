@@ -88,7 +88,7 @@ catalogue_with_groups! {
         no_code: "Enter the six characters that the host sees, or paste the whole link.",
         other_code: "Enter another code",
         how_to_play: "How to play",
-        /// The first of the three rules.
+        /// The first of the rules.
         how_to_start {
             start_with_server:
                 "Start a game, and tell your friends its code or send them its link. No account, nothing to install.",
@@ -380,9 +380,15 @@ catalogue_with_groups! {
         player: "Player",
         score: "Score",
         points: "Points",
+        /// The heading of each player’s part of a round’s pot. It is a noun.
+        share: "Share",
+        /// The heading of the points in the match so far.
+        total_points: "Total points",
+        /// The heading of the sum of a player’s scores in the match.
+        total_score: "Total score",
         place: "Place",
         /// 0 is a round.
-        nobody_scores: "Nobody scores in round {0}",
+        nobody_wins_round: "Nobody wins round {0}",
         /// 0 is a name, 1 a round.
         one_wins_round: "{0} wins round {1}",
         /// 0 are names.
@@ -563,6 +569,8 @@ catalogue_with_groups! {
         time_up: "Time is up",
         /// Said by a screen reader after a round; 0 is a number of balanced presses, 1 a place.
         you_got: "Your score is {0}, place {1}.",
+        /// The same for a player without a press, who has no place.
+        you_got_nothing: "Your score is 0.",
         /// Said by a screen reader; 0 is a list of names, each with its points.
         standings_are: "Standings: {0}.",
         /// Said by a screen reader after a match; 0 is a number of points, 1 a place.
@@ -816,9 +824,13 @@ catalogue_with_groups! {
         /// The same without a twist.
         without_twist: "Back to the usual rules",
         /// Said to a player who starts later than the others.
-        you_start_late: "In the lead: you start later",
-        /// 0 is a name, 1 a number.
-        starts_late: "{0} starts {1} s late",
+        you_start_late: "Fastest so far: you start later",
+        /// The same between teams.
+        your_team_starts_late: "Your team leads: you start later",
+        /// 0 is the name of a team, 1 a number.
+        team_starts_late: "{0} starts {1} s late",
+        /// The same of a player.
+        fastest_starts_late: "Fastest so far: {0} starts {1} s late",
         /// Beside a player who starts late.
         waits: "waits",
         takes_the_lead: "takes the lead",
@@ -835,13 +847,16 @@ catalogue_with_groups! {
         party: "Party",
         party_in_short: "Twists, and every place scores",
         party_of_teams: "With twists",
-        party_rule: "Rounds have twists, every place earns a share of the pot, the leader starts late, and the final counts double.",
+        party_rule: "Rounds have twists, every place earns a share of the pot, the fastest so far starts late, and \
+            the final counts double.",
+        party_rule_of_teams: "Rounds have twists, the leading team starts late, and the final counts double.",
         /// Offered after a one-sided match.
         try_party: "Make it closer: play Party",
         outdated: "Somebody has another version of the game. Everybody must reload.",
-        /// The name of a round in which the leader starts late.
+        /// The name of a round in which the fastest player so far, or the leading team, starts late.
         chase: "Chase",
-        chase_rule: "Whoever leads starts after the others.",
+        chase_rule: "Whoever has the highest total score starts late.",
+        chase_rule_of_teams: "The leading team starts after the other.",
         final_round: "Final",
         final_rule: "Double pot.",
         /// The same between teams, who play for no pot.
@@ -853,7 +868,29 @@ catalogue_with_groups! {
         /// Said while presses on red are paid for.
         held_back: "Pressed on red: wait!",
         /// 0 is the pot.
-        pot_is_shared: "The pot of {0} is shared: the better the place, the more points.",
+        pot_is_shared: "The pot of {0} is shared.",
+        /// This and the next six explain the shares of a round.
+        shares_halve: "Each place gets half as much as the one above.",
+        shares_are_rounded: "Shares are rounded.",
+        ties_split: "Tied players split what their places get.",
+        even_ranks_first: "With equal scores, the more even player ranks first.",
+        any_press_earns: "Whoever has pressed gets at least 1 point.",
+        crowd_earns_more: "In a crowd of eight or more, a player gets at least 1 point, plus 1 for each player \
+            behind. So the shares can exceed the pot.",
+        no_press_no_share: "Without a press, there is no share.",
+        /// Below “Nobody wins”, if there are shares all the same.
+        shares_without_score: "A score takes both sides, but any press earns points",
+        /// This and the next five stand below “How to play”, in a match that has these rules.
+        how_to_win_party: "Everybody fills the pot, and all who press share it as points. Each place gets half as \
+            much as the one above. The most points win.",
+        how_teams_win: "A team’s score is the average of its players’ scores. The team with the higher sum of all \
+            rounds wins the match.",
+        how_twists_pay: "A round with the light, the arrow or the beat is played for the largest pot of the match so \
+            far.",
+        how_fastest_waits: "In the second half of the match, the fastest so far starts late. That is the player with \
+            the highest total score.",
+        how_team_waits: "In the second half of the match, the leading team starts late.",
+        how_final_pays: "The final is played for twice the largest pot.",
         /// Leads from the podium to the lobby.
         change_settings: "Settings and link",
         two_teams: "Two teams",

@@ -31,7 +31,7 @@ pub(crate) fn OtherRules(ControlProps { snapshot, on_control }: &ControlProps) -
         offers.push((
             now.with_party_switched(true),
             try_out(words.party()),
-            Some(words.party_rule()),
+            Some(text::party_rule(words, now)),
         ));
     }
     for twist in Twist::ALL.into_iter().filter(|&twist| now.twist() != Some(twist)) {
@@ -69,7 +69,7 @@ pub(crate) fn party_card(
     let summary = if settings.teams() { words.party_of_teams() } else { words.party_in_short() };
     html! {
         <button class="switch card" aria-pressed={settings.party().to_string()}
-            title={words.party_rule()} {onclick}>
+            title={text::party_rule(words, settings)} {onclick}>
             <span>{ words.party() }{ " " }<small>{ summary }</small></span>
         </button>
     }
@@ -116,7 +116,7 @@ pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
             <div class="explained">
                 <Switch label={words.party()} is_on={settings.party()}
                     on_change={on_change.reform(move |party| settings.with_party_switched(party))} />
-                <p class="hint">{ words.party_rule() }</p>
+                <p class="hint">{ text::party_rule(words, settings) }</p>
             </div>
             <div class="explained">
                 <Switch label={words.two_teams()} is_on={settings.teams()}

@@ -36,7 +36,7 @@ pub(crate) fn line_up(words: &Words, snapshot: &Snapshot) -> Html {
 }
 
 fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>, is_first: bool) -> Html {
-    let &Row { player, number, is_near, .. } = row;
+    let &Row { player, place, number, is_near, .. } = row;
     let has_won = view_model::winners(snapshot).contains(&player.id);
     let result = snapshot.round_result().and_then(|round| round.player(player.id));
     let gain = result.filter(|_| has_won).map(|result| result.points);
@@ -53,7 +53,9 @@ fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>, is_first: bool) -> 
             <strong>{ number }</strong>
             { pressed(player) }
             <p>
-                { has_place.then(|| html! { <span class="tag">{ text::ordinal(words, player.rank) }</span> }) }
+                if has_place && let Some(place) = place {
+                    <span class="tag">{ text::ordinal(words, place) }</span>
+                }
                 { fitted_name(text::name(words, snapshot, player)) }
             </p>
         </li>

@@ -20,7 +20,12 @@ pub(crate) enum Column {
     Left,
     Balanced,
     /// The balanced presses of the whole match.
-    Total,
+    TotalScore,
+    /// The points that the round has brought.
+    Share,
+    /// The points of the match, beside the numbers of one round.
+    TotalPoints,
+    /// The points of the match, on its podium.
     Points,
 }
 
@@ -39,39 +44,63 @@ impl Column {
             Self::Place => words.place(),
             Self::Right => words.right(),
             Self::Left => words.left(),
-            Self::Balanced | Self::Total => words.score(),
+            Self::Balanced => words.score(),
+            Self::TotalScore => words.total_score(),
+            Self::Share => words.share(),
+            Self::TotalPoints => words.total_points(),
             Self::Points => words.points(),
         }
     }
 
-    /// The sum of a column that counts a key. The scores have none, because they do not add up to the pot.
+    /// The sum of a column that counts a key, or of the shares. The scores have none, because they do not add up to the
+    /// pot.
     fn sum(self, snapshot: &Snapshot) -> Option<u64> {
         let [left, right] = view_model::sums(snapshot);
         match self {
             Self::Left => Some(left),
             Self::Right => Some(right),
+            Self::Share => Some(snapshot.round_result()?.players.iter().map(|it| it.points).sum()),
             _ => None,
         }
     }
 
-    fn of(self, player: &PlayerSnapshot) -> u64 {
+    fn of(self, snapshot: &Snapshot, player: &PlayerSnapshot) -> String {
         match self {
-            Self::Place => player.rank.into(),
-            Self::Right => player.positive,
-            Self::Left => player.negative,
-            Self::Balanced => player.balanced,
-            Self::Total => player.total_balanced,
-            Self::Points => player.points,
+            Self::Place => text::or_dash(view_model::earned_place(snapshot, player)),
+            Self::Right => player.positive.to_string(),
+            Self::Left => player.negative.to_string(),
+            Self::Balanced => player.balanced.to_string(),
+            Self::TotalScore => player.total_balanced.to_string(),
+            Self::Share => {
+                let in_round = snapshot.round_result().and_then(|round| round.player(player.id));
+                format!("+{}", in_round.map_or(0, |it| it.points))
+            }
+            Self::TotalPoints | Self::Points => player.points.to_string(),
         }
     }
 }
 
-/// The columns of a round's result. Points are omitted between teams, where they decide nothing, and after the last
-/// round, where they would reveal the winner before the podium.
+/// The columns of a round's presses. They end with the match's points, unless those have a
+/// [table of their own](columns_of_shares), or decide nothing, as between teams.
 pub(crate) fn columns_of_result(snapshot: &Snapshot, last: bool) -> &'static [Column] {
-    let columns = &[Column::Left, Column::Right, Column::Balanced, Column::Points];
-    let tells_too_much = last && snapshot.settings.rounds() > 1;
-    if snapshot.teams.is_some() || tells_too_much { &columns[..3] } else { columns }
+    let columns = &[Column::Left, Column::Right, Column::Balanced, Column::TotalPoints];
+    let omits_points =
+        snapshot.teams.is_some() || snapshot.settings.party() || hides_totals(snapshot, last);
+    if omits_points { &columns[..3] } else { columns }
+}
+
+/// The columns of the table that says how a round's pot was shared. `None` unless players share it.
+pub(crate) fn columns_of_shares(snapshot: &Snapshot, last: bool) -> Option<&'static [Column]> {
+    if !snapshot.settings.party() || snapshot.teams.is_some() {
+        return None;
+    }
+    let columns = &[Column::Place, Column::Share, Column::TotalPoints];
+    Some(if hides_totals(snapshot, last) { &columns[..2] } else { columns })
+}
+
+/// After the last of several rounds, the match's points would reveal the winner before the podium does.
+const fn hides_totals(snapshot: &Snapshot, last: bool) -> bool {
+    last && snapshot.settings.rounds() > 1
 }
 
 #[derive(PartialEq, Properties)]
@@ -95,12 +124,13 @@ pub(crate) fn ScoreTable(ScoreTableProps { snapshot, label, columns }: &ScoreTab
     if snapshot.teams.is_some() && is_over {
         order::sort_by_key(&mut ranked, |player| Reverse(player.total_balanced));
     }
-    others.retain(|player| player.connected);
+    // The table of the presses follows that of the shares, and lists the spectators.
+    others.retain(|player| player.connected && !columns.contains(&Column::Share));
     let row = |player: &PlayerSnapshot| {
         html! {
             <tr key={player.id.to_bits()} data-me={(player.id == snapshot.me).then_some("")}>
                 <th scope="row">{ who(words, player, snapshot) }</th>
-                { for columns.iter().map(|column| html! { <td>{ column.of(player) }</td> }) }
+                { for columns.iter().map(|column| html! { <td>{ column.of(snapshot, player) }</td> }) }
             </tr>
         }
     };
@@ -109,7 +139,7 @@ pub(crate) fn ScoreTable(ScoreTableProps { snapshot, label, columns }: &ScoreTab
             <table class="standings" aria-label={*label}>
                 <thead><tr><th scope="col">{ words.player() }</th>{ for columns.iter().map(heading) }</tr></thead>
                 <tbody>{ for ranked.into_iter().map(row) }</tbody>
-                if columns.contains(&Column::Left) {
+                if columns.iter().any(|column| column.sum(snapshot).is_some()) {
                     <tfoot>
                         <tr>
                             <th scope="row">{ words.everybody() }</th>

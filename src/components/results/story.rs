@@ -108,12 +108,12 @@ fn players(words: &Words, snapshot: &Snapshot, rows: &[Row<'_>]) -> Vec<Html> {
 
 fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>) -> Html {
     let &Row { player, place, number, gain, is_essential, .. } = row;
-    let mood = if place == 1 && number > 0 { Mood::Glad } else { Mood::Calm };
+    let mood = if place == Some(1) && number > 0 { Mood::Glad } else { Mood::Calm };
     html! {
         <li key={player.id.to_bits()} data-colour={u8::from(player.colour).to_string()}
             data-me={(player.id == snapshot.me).then_some("")} data-essential={is_essential.then_some("")}
             data-player-name={player.name.to_string()}>
-            <span class="rank">{ place }</span>
+            <span class="rank">{ text::or_dash(place) }</span>
             <div class="figure">{ character(player.colour, mood) }{ floating(player.id) }</div>
             { fitted_name(text::name(words, snapshot, player)) }
             if let Some(gain) = gain {

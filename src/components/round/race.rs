@@ -46,6 +46,7 @@ pub(crate) fn racetrack(
                         { snapshot.rule().map(picture) }
                     }
                     <p class="rule">{ rule }</p>
+                    <p>{ text::blind_finish(words, snapshot) }</p>
                     if let Some(stakes) = text::stakes(words, snapshot) {
                         <p class="late">{ stakes }</p>
                     }

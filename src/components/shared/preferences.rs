@@ -1,5 +1,6 @@
 //! The menu in the corner of every page, with the person's preferences.
 
+use game::settings::Settings;
 use seesaw_protocol::name::Name;
 use yew::prelude::*;
 
@@ -39,6 +40,9 @@ pub(crate) struct PreferencesProps {
     /// Whether the statistics are open; `None` outside of a game.
     #[prop_or_default]
     pub(crate) statistics: Option<bool>,
+    /// The settings of the match whose rules are explained; `None` outside of a game.
+    #[prop_or_default]
+    pub(crate) settings: Option<Settings>,
     pub(crate) on_choice: Callback<Preference>,
     /// The name whose scores can be forgotten; `None` if there are none.
     pub(crate) scores_of: Option<Name>,
@@ -51,7 +55,8 @@ pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
     let words = use_words();
     let &PreferencesProps { sounds, extra_keys, one_key, statistics, ref on_choice, .. } = props;
     let device = use_device();
-    let rules = device.keys.rules(words, device.lacks_server);
+    let how_to_win = text::how_to_win(words, props.settings.unwrap_or_default());
+    let rules = device.keys.rules(words, device.lacks_server).into_iter().chain(how_to_win);
     let current = text::current_language();
     let others = text::languages().into_iter().filter(|language| *language != current);
     let language = |language: &'static Language| {

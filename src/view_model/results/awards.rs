@@ -24,7 +24,8 @@ pub(crate) enum Deed {
     SteadiestHand,
     /// How many rounds the player won.
     WonRound,
-    /// How much higher the score of the player's last round is than that of the first.
+    /// How much higher the score of the player's last round is than that of the first. Rounds with another twist than
+    /// the first are left out.
     Improved,
     /// How many rounds the player lost narrowly.
     CameClose,
@@ -114,11 +115,14 @@ fn measure(
         Deed::WonRound | Deed::CameClose if snapshot.teams.is_some() => None,
         Deed::WonRound | Deed::CameClose => Some(deed.rounds(id, card).len() as u64),
         Deed::Improved => {
+            let entries = card.rounds().zip(card.of_player(id));
+            let scores =
+                entries.filter_map(|(round, entry)| Some((snapshot.twist_of(round), entry?.score)));
             // Missing the start of the match is nothing to improve on.
-            let scores = card.of_player(id).into_iter().flatten().map(|entry| entry.score);
-            let mut scores = scores.skip_while(|&score| score == 0);
-            let first = scores.next()?;
-            scores.last()?.checked_sub(first)
+            let mut scores = scores.skip_while(|&(_, score)| score == 0);
+            let (first_twist, first) = scores.next()?;
+            let (_, last) = scores.filter(|&(twist, _)| twist == first_twist).last()?;
+            last.checked_sub(first)
         }
     }
 }
@@ -143,6 +147,8 @@ fn max_deficit(player: PlayerId, snapshot: &Snapshot) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use game::settings::Twist;
+
     use super::*;
     use game::team::Team;
 
@@ -257,5 +263,19 @@ mod tests {
     fn no_compliment_is_invented_for_getting_worse_or_for_sleeping_through_a_round() {
         let snapshot = podium(&[&[50, 30, 0], &[50, 25, 20], &[50, 20, 20]], [0; 3]);
         assert_eq!(awards(&snapshot), []);
+    }
+
+    #[test]
+    fn a_higher_score_under_another_twist_is_no_improvement() {
+        for (twist, expected) in [(Twist::Mix, None), (Twist::Arrow, Some(21))] {
+            let mut players = snapshot(&[("Ana", 0), ("Ben", 0)]);
+            players.settings = players.settings.with_twist(Some(twist));
+            let podium = podium_after(players, &[&[50, 9], &[50, 20], &[50, 30]]);
+
+            let improved =
+                measure(Deed::Improved, &podium.players[1], &podium, Scorecard::of(&podium));
+
+            assert_eq!(improved, expected, "{twist:?}");
+        }
     }
 }

@@ -24,8 +24,8 @@ const WASTED: u64 = 5;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Row<'snapshot> {
     pub(crate) player: &'snapshot PlayerSnapshot,
-    /// The place from 1, which equal players share.
-    pub(crate) place: usize,
+    /// The place from 1, which equal players share. `None` for a player without a press.
+    pub(crate) place: Option<u32>,
     /// The number that orders the list: the player's score or its points.
     pub(crate) number: u64,
     /// The points that the round has brought, in a list of points.
@@ -59,7 +59,7 @@ pub(crate) fn rows_of_scorecard(snapshot: &Snapshot) -> Vec<Row<'_>> {
 fn row_by_rank<'a>(player: &'a PlayerSnapshot, snapshot: &Snapshot) -> Row<'a> {
     Row {
         player,
-        place: player.rank as usize,
+        place: place::earned_place(snapshot, player),
         number: place::score(player, snapshot),
         gain: None,
         is_near: false,
@@ -79,7 +79,7 @@ pub(crate) fn standing(snapshot: &Snapshot) -> Option<Vec<Row<'_>>> {
         let in_round = snapshot.round_result().and_then(|round| round.player(id));
         Some(Row {
             player,
-            place: in_match.place as usize,
+            place: (in_match.standing.presses > 0).then_some(in_match.place),
             number: in_match.standing.points,
             gain: in_round.map(|it| it.points).filter(|&gain| gain > 0),
             is_near: false,
@@ -87,7 +87,7 @@ pub(crate) fn standing(snapshot: &Snapshot) -> Option<Vec<Row<'_>>> {
         })
     };
     let mut rows: Vec<_> = snapshot.players.iter().filter_map(row).collect();
-    order::sort_by_key(&mut rows, |row| row.place);
+    order::sort_by_key(&mut rows, |row| snapshot.result.player(row.player.id).map(|it| it.place));
     let leaders = first_players(&rows);
     Some(shortened(rows, &leaders, snapshot))
 }
@@ -144,7 +144,7 @@ pub(crate) enum Feat {
     NewBest,
     /// This many presses of one key had no counterpart.
     Wasted(Direction, u64),
-    /// The score is higher by this than in the first round.
+    /// The score is higher by this than in the first round, which had the same twist.
     Improved(u64),
     /// Nobody pressed as often.
     Fastest,
@@ -163,6 +163,7 @@ pub(crate) fn feat(
 ) -> Option<Feat> {
     let presses = facts::presses(player);
     let first = player.total_balanced.saturating_sub(player.balanced);
+    let repeats_first_round = snapshot.round == 2 && snapshot.twist_of(1) == snapshot.twist_of(2);
     let is_outdone =
         |other: &PlayerSnapshot| other.id == player.id || facts::presses(other) < presses;
     Some(match player.value.unsigned_abs() {
@@ -175,7 +176,7 @@ pub(crate) fn feat(
         _ if best.is_some_and(|best| best.new) => Feat::NewBest,
         wasted @ WASTED.. if player.value > 0 => Feat::Wasted(Direction::Right, wasted),
         wasted @ WASTED.. => Feat::Wasted(Direction::Left, wasted),
-        _ if snapshot.round == 2 && (1..player.balanced).contains(&first) => {
+        _ if repeats_first_round && (1..player.balanced).contains(&first) => {
             Feat::Improved(player.balanced - first)
         }
         _ if player.rank > 1
@@ -191,6 +192,8 @@ pub(crate) fn feat(
 
 #[cfg(test)]
 mod tests {
+    use game::settings::Twist;
+
     use super::*;
     use crate::view_model::tests::{podium_after, snapshot};
 
@@ -253,7 +256,7 @@ mod tests {
         let mut snapshot = podium_after(players, &[&[0, 0, 0, 30], &[9, 5, 5]]);
         snapshot.phase = Phase::Result { winners: vec![snapshot.me], last: false };
         let rows = standing(&snapshot).unwrap();
-        let rows = rows.iter().map(|row| (row.place, row.player.name.as_str(), row.gain));
+        let rows = rows.iter().map(|row| (row.place.unwrap(), row.player.name.as_str(), row.gain));
         let expected = [(1, "Dan", None), (2, "Ana", Some(19)), (3, "Ben", None), (3, "Cid", None)];
         assert_eq!(rows.collect::<Vec<_>>(), expected);
         snapshot.phase = Phase::Result { winners: Vec::new(), last: true };
@@ -274,6 +277,17 @@ mod tests {
         snapshot.players[1].negative = 0;
         snapshot.players[1].positive = 0;
         assert_eq!(bens(&snapshot), None);
+    }
+
+    #[test]
+    fn a_score_is_not_compared_with_one_under_another_twist() {
+        let mut snapshot = Snapshot { round: 2, ..snapshot(&[("Ana", 30)]) };
+        snapshot.players[0].total_balanced = 39;
+        for (twist, expected) in [(Twist::Mix, Feat::Even), (Twist::Arrow, Feat::Improved(21))] {
+            snapshot.settings = snapshot.settings.with_twist(Some(twist));
+
+            assert_eq!(feat(&snapshot, &snapshot.players[0], None, 0), Some(expected));
+        }
     }
 
     #[test]

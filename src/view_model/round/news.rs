@@ -23,7 +23,7 @@ pub(crate) enum News {
     Count(u64),
     /// Presses count from now on.
     Go,
-    /// The round runs, but this player leads the match and starts later.
+    /// The round runs, but this player starts later.
     StartsLate,
     /// The light has turned green for the others, but this player has pressed on red and must wait.
     HeldBack,

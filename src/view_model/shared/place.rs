@@ -58,6 +58,17 @@ pub(crate) fn place_of<'a>(snapshot: &'a Snapshot, me: &PlayerSnapshot) -> Optio
     Some(Place { rank: me.rank, of: ranked().count() as u64, rival })
 }
 
+/// A player's rank in the round, or on the podium in the match. `None` for a player without a press, who would be told
+/// "place 1" if nobody has a score.
+#[must_use]
+pub(crate) fn earned_place(snapshot: &Snapshot, player: &PlayerSnapshot) -> Option<u32> {
+    let presses = match snapshot.phase {
+        Phase::Podium { .. } => player.total_presses,
+        _ => player.positive.saturating_add(player.negative),
+    };
+    (presses > 0 && player.rank > 0).then_some(player.rank)
+}
+
 fn gap(snapshot: &Snapshot, me: &PlayerSnapshot, rival: &PlayerSnapshot) -> Gap {
     let is_over = matches!(snapshot.phase, Phase::Podium { .. });
     // After a single round, equal scores give different points only if one player was more even.

@@ -1,5 +1,7 @@
 //! The result of a round.
 
+use std::collections::BTreeMap;
+
 use anyhow::{Context, Result};
 
 use super::table;
@@ -20,7 +22,8 @@ pub struct ResultRow {
     pub left: u64,
     /// The smaller of the two.
     pub balanced: u64,
-    /// Points of the match so far; `None` after the last of several rounds, since the podium reveals them.
+    /// Points of the match so far; `None` after the last of several rounds, since the podium reveals them. By
+    /// the Party rules they are among the [shares](RoundResult::shares) instead.
     pub points: Option<u64>,
 }
 
@@ -69,9 +72,18 @@ impl RoundResult<'_> {
                 right: table::number(row, "Right")?,
                 left: table::number(row, "Left")?,
                 balanced: table::number(row, "Score")?,
-                points: row.get("Points").map(|points| points.parse()).transpose()?,
+                points: total_points(row)?,
             })
         });
+        read.collect()
+    }
+
+    /// By the Party rules: each player's share of the pot, and the points of the match so far unless they are secret.
+    pub async fn shares(self) -> Result<Vec<(u64, Option<u64>)>> {
+        let rows = table::rows(self.0, "Points").await?;
+        let read = rows
+            .iter()
+            .map(|row| Ok((table::number(row, "Share")?, total_points(row)?)));
         read.collect()
     }
 
@@ -95,4 +107,8 @@ impl RoundResult<'_> {
     pub async fn to_the_podium(self) -> Result<()> {
         self.0.click(Role::Button, "To the podium").await
     }
+}
+
+fn total_points(row: &BTreeMap<String, String>) -> Result<Option<u64>> {
+    Ok(row.get("Total points").map(|points| points.parse()).transpose()?)
 }

@@ -134,7 +134,7 @@ mod slow {
             ana.press_alternately(1).await?;
             for round in 2..=9 {
                 ana.result().await?.next_round().await?;
-                ana.wait_for_text(&format!("Nobody scores in round {round}")).await?;
+                ana.wait_for_text(&format!("Nobody wins round {round}")).await?;
             }
             ana.result().await?.to_the_podium().await?;
             tv.podium().await?;

@@ -15,7 +15,7 @@ const LIGHT_IS_CLEAR_OF_POT: &str = "document.querySelector('.pot')?.getBounding
 
 /// The light leaves little time, so no other test runs beside this one.
 #[test]
-fn every_place_scores_the_leader_waits_and_a_press_on_red_costs() -> Result<()> {
+fn every_place_scores_the_fastest_waits_and_a_press_on_red_costs() -> Result<()> {
     /// Stops the clock as soon as the light is red.
     const STOP_AT_RED: &str = "new MutationObserver((_, observer) => {
             if (!document.querySelector('[data-light=red]')) return;
@@ -36,14 +36,16 @@ fn every_place_scores_the_leader_waits_and_a_press_on_red_costs() -> Result<()> 
         start_match(players, 2, round_length::FEW_PRESSES).await?;
         ana.press_alternately(6).await?;
         ben.press_alternately(3).await?;
-        let rows = [ResultRow::of("Ana", 6, 6, 6), ResultRow::of("Ben", 3, 3, 3)];
+        let rows = [ResultRow::of("Ana", 6, 6, None), ResultRow::of("Ben", 3, 3, None)];
         wait_for_result(players, "Ana wins round 1", 9, &rows).await?;
+        let shares = ben.result().await?.shares().await?;
+        ensure!(shares == [(6, Some(6)), (3, Some(3))], "the shares and the totals are {shares:?}");
         tv.wait_for_text("Next is the final. Double pot.").await?;
 
         ben.browser().script::<()>(STOP_AT_RED, vec![]).await?;
         ana.result().await?.next_round().await?;
         tv.wait_for_text("Ana starts 2 s late").await?;
-        ana.wait_for_text("In the lead: you start later").await?;
+        ana.wait_for_text("Fastest so far: you start later").await?;
         until_page(&tv, LIGHT_IS_CLEAR_OF_POT).await?;
         until_page(ben, "document.querySelector('[data-light=red]')").await?;
         ben.press(Left, 1).await?;
@@ -54,6 +56,8 @@ fn every_place_scores_the_leader_waits_and_a_press_on_red_costs() -> Result<()> 
         ben.wait_for_text("Presses on red: 1").await?;
         let rows = ben.result().await?.rows().await?;
         ensure!(rows.iter().all(|row| row.left == 0), "the press on red has counted: {rows:?}");
+        let shares = ben.result().await?.shares().await?;
+        ensure!(shares == [(0, None); 2], "the shares and the totals of the final are {shares:?}");
 
         // The totals would give away the podium.
         tv.wait_for_text("Score in round 2").await?;

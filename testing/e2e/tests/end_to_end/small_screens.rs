@@ -382,7 +382,7 @@ mod slow {
             ben.press_alternately(1).await?;
             for round in 2..=9 {
                 ana.result().await?.next_round().await?;
-                ana.wait_for_text(&format!("Nobody scores in round {round}")).await?;
+                ana.wait_for_text(&format!("Nobody wins round {round}")).await?;
             }
             ana.result().await?.to_the_podium().await?;
             ana.podium().await?;

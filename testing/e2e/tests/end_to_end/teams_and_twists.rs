@@ -101,14 +101,14 @@ fn the_host_tries_a_twist_after_a_match() -> Result<()> {
 }
 
 #[test]
-fn whoever_leads_starts_later() -> Result<()> {
+fn the_fastest_so_far_starts_later() -> Result<()> {
     run_test(async |testbed| {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         ana.lobby().await?.choose_party_without_mix().await?;
         start_match(players, 3, round_length::FEW_PRESSES).await?;
         ben.press_alternately(1).await?;
         ana.result().await?.next_round().await?;
-        ben.wait_for_text("In the lead: you start later").await?;
+        ben.wait_for_text("Fastest so far: you start later").await?;
         ben.wait_for_text("Go!").await?;
         ben.press(Left, 1).await?;
         ana.round().await?.wait_for_score("Ben", Score::of(0, 1)).await
