@@ -82,6 +82,9 @@ pub(crate) fn Round(
             { commentary(words, keys, snapshot, penalty) }
             if me.is_some() {
                 <Paddles {on_press} />
+                if view_model::has_beat(snapshot) {
+                    { canvas::counts_on_paddles() }
+                }
                 <LostFocus />
             }
         </div>

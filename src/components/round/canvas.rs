@@ -1,7 +1,7 @@
 //! The page's side of the [`Canvas`]: its element, and the elements that mark the places of its parts. These hold the
 //! numbers as text too, for screen readers.
 
-use game::{PlayerSnapshot, Snapshot};
+use game::{Direction, PlayerSnapshot, Snapshot};
 use yew::prelude::*;
 
 pub(crate) use crate::browser::canvas::Canvas;
@@ -38,6 +38,12 @@ pub(crate) fn metronome(words: &Words, snapshot: &Snapshot, penalty: Penalty) ->
             <span class="said">{ text::timing(words, snapshot, penalty) }</span>
         </div>
     }
+}
+
+/// The places of this player's counts on the paddles. They are no part of the paddles, which move with each press.
+pub(crate) fn counts_on_paddles() -> Html {
+    let place = |side| html! { <div data-draws={Drawable::Paddle(side).to_string()} /> };
+    html! { <div class="paddle-counts">{ place(Direction::Left) }{ place(Direction::Right) }</div> }
 }
 
 /// The place of a part that is a text; `None` if it has nothing to say.

@@ -3,9 +3,9 @@
 //! The page says where each part belongs ([`Slot`]), the snapshot says what it shows, and [`Show::scene`] joins the two
 //! for one instant. `docs/adr/0035-a-round-is-drawn-on-a-canvas.md` gives the reasons.
 
+mod ball;
 mod colour;
 mod composition;
-mod drums;
 mod movement;
 mod scene;
 mod shape;
@@ -82,6 +82,7 @@ impl Show {
         movements.begin_frame(now_ms);
         let scene = Scene::default();
         let mut composition = Composition {
+            slots,
             snapshot,
             penalty: *penalty,
             swing: *swing,

@@ -1,4 +1,4 @@
-//! The beat as a player sees and hears it: a ball that bounces between two drums, and a tick for each landing.
+//! The beat as a player sees and hears it: a ball that bounces from side to side, and a tick for each landing.
 //!
 //! The metronome counts in during the countdown, at the round's first tempo. Those beats have negative numbers, and
 //! their times are negative too. All times are in seconds since the start of the round.
@@ -23,17 +23,20 @@ const COUNT_IN: i32 = 16;
 /// Where the ball is at one instant.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Swing {
-    /// The drum on which it has landed last.
+    /// The side on which it has landed last.
     pub(crate) from: Direction,
-    /// How much of its way to the other drum it has done, from 0 to 1.
+    /// How much of its way to the other side it has done, from 0 to 1.
     pub(crate) progress: f64,
 }
 
 impl Swing {
-    /// The swing at this time; `None` before the count-in.
+    /// The swing at this time; `None` before the count-in. After the last beat the ball rests, because another landing
+    /// would ask for a press that can't count.
     pub(super) fn at(beats: Beats, secs: f64) -> Option<Self> {
-        let beat = with_count_in(beats).take_while(|beat| beat.at_secs <= secs).last()?;
-        let progress = ((secs - beat.at_secs) / beat.gap_secs).min(1.0);
+        let mut landings = with_count_in(beats).peekable();
+        let beat = core::iter::from_fn(|| landings.next_if(|beat| beat.at_secs <= secs)).last()?;
+        let is_last = landings.peek().is_none();
+        let progress = if is_last { 0.0 } else { (secs - beat.at_secs) / beat.gap_secs };
         Some(Self { from: beat.side(), progress })
     }
 }
@@ -125,6 +128,11 @@ mod tests {
         assert_eq!(swing(-6.25), Some((Direction::Right, 0.5)));
         assert_eq!(swing(-0.125), Some((Direction::Right, 0.75)));
         assert_eq!(swing(0.0), Some((Direction::Left, 0.0)));
+    }
+
+    #[test]
+    fn the_ball_rests_after_the_last_beat() {
+        assert_eq!(Swing::at(beats(), 14.99), Some(Swing { from: Direction::Left, progress: 0.0 }));
     }
 
     #[test]

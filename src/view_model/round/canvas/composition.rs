@@ -1,10 +1,10 @@
 //! Fills each slot of the canvas with what a snapshot says of its part.
 
 use game::team::Team;
-use game::{PlayerSnapshot, Snapshot};
+use game::{Direction, PlayerSnapshot, Snapshot};
 
 use super::Caption;
-use super::drums::{self, Drums};
+use super::ball::{self, Flight};
 use super::movement::{Motion, Movements};
 use super::scene::{Pose, Scene};
 use super::shape::{Paint, Shape, Transform};
@@ -33,6 +33,7 @@ const NEAR_FINISH: u32 = 600;
 
 /// A scene in the making.
 pub(super) struct Composition<'a> {
+    pub(super) slots: &'a [Slot],
     pub(super) snapshot: &'a Snapshot,
     pub(super) penalty: Penalty,
     pub(super) swing: Option<Swing>,
@@ -54,6 +55,7 @@ impl Composition<'_> {
             Drawable::Duellist(id) => self.duellist(slot, snapshot.player(id)?),
             Drawable::Metronome => self.metronome(slot, self.swing?),
             _ if is_blind(snapshot) => return None,
+            Drawable::Paddle(side) => self.paddle(slot, side, snapshot.player(snapshot.me)?),
             Drawable::Lane(id) => self.lane(slot, snapshot.player(id)?),
             Drawable::LaneScore(id) => {
                 let at = middle(slot, SCORE_HEIGHT);
@@ -101,9 +103,12 @@ impl Composition<'_> {
     }
 
     fn metronome(&mut self, slot: &Slot, swing: Swing) {
-        let ground = middle(slot, drums::HEIGHT).moved(0.0, drums::HEIGHT / 2.0);
-        let drums = Drums::new(ground, width(slot, drums::HEIGHT));
-        drums.draw(&mut self.scene, swing, self.is_calm);
+        let ground = middle(slot, ball::HEIGHT).moved(0.0, ball::HEIGHT / 2.0);
+        let flight = match self.distance_of_paddles() {
+            Some(pixels) => Flight::between_paddles(ground, pixels / ground.unit()),
+            None => Flight::between_drums(ground, width(slot, ball::HEIGHT)),
+        };
+        flight.draw(&mut self.scene, swing, self.is_calm);
 
         // The words hop with each press, so that the same words twice are seen as two answers.
         let me = self.snapshot.player(self.snapshot.me);
@@ -112,8 +117,25 @@ impl Composition<'_> {
         let hop = self.movements.follow(slot.part, Motion::Hop, presses);
         if let Some(words) = (self.caption)(slot.part, self.snapshot, self.penalty) {
             let paint = if self.penalty.last_foul.is_some() { Paint::ALARM } else { Paint::INK };
-            drums.write(&mut self.scene, paint, words, 1.0 - 0.25 * hop);
+            flight.write(&mut self.scene, paint, words, 1.0 - 0.25 * hop);
         }
+    }
+
+    /// The pixels between the middles of the paddles; `None` unless the style sheet puts the counts on them.
+    fn distance_of_paddles(&self) -> Option<f64> {
+        let middle = |side| {
+            let area = self.slots.iter().find(|slot| slot.part == Drawable::Paddle(side))?.area;
+            Some(area.left.midpoint(area.right))
+        };
+        Some(middle(Direction::Right)? - middle(Direction::Left)?)
+    }
+
+    /// The count has a background of its own, because a paddle may be faint or have a forced colour.
+    fn paddle(&mut self, slot: &Slot, side: Direction, me: &PlayerSnapshot) {
+        let count = if side == Direction::Left { me.negative } else { me.positive };
+        let at = middle(slot, SCORE_HEIGHT);
+        self.scene.bar(at, Paint::of_side(side), width(slot, SCORE_HEIGHT), SCORE_HEIGHT);
+        self.scene.label(at, Paint::Token("--on-side"), count.to_string());
     }
 
     fn duellist(&mut self, slot: &Slot, player: &PlayerSnapshot) {

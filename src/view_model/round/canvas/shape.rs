@@ -1,5 +1,6 @@
 //! The shapes that a picture of the canvas consists of.
 
+use game::Direction;
 use seesaw_protocol::profile::Colour;
 
 use crate::view_model::shared::character::Character;
@@ -52,6 +53,14 @@ impl Paint {
     pub(super) const ACCENT: Self = Self::Token("--accent");
     pub(super) const ALARM: Self = Self::Token("--alarm");
     pub(crate) const FACE: Self = Self::Token("--face");
+
+    /// The colour of a side.
+    pub(super) const fn of_side(side: Direction) -> Self {
+        match side {
+            Direction::Left => Self::Token("--left"),
+            Direction::Right => Self::Token("--right"),
+        }
+    }
 
     /// Whether the colour is dark in the light theme and light in the dark theme, so that it is visible only as long as
     /// the page has the theme's background.

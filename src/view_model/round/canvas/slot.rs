@@ -2,6 +2,7 @@
 
 use core::fmt;
 
+use game::Direction;
 use game::team::Team;
 use seesaw_protocol::id::PlayerId;
 
@@ -28,8 +29,10 @@ pub(crate) enum Drawable {
     Sums,
     /// The bar of the time that is left.
     Sand,
-    /// The ball and the drums of the beat, and how this player's last press has met it.
+    /// The ball of the beat, and how this player's last press has met it.
     Metronome,
+    /// This player's count of one side, on its paddle. If the page has both, the ball lands on the paddles.
+    Paddle(Direction),
 }
 
 impl Drawable {
@@ -50,6 +53,8 @@ impl Drawable {
             "sums" => Some(Self::Sums),
             "sand" => Some(Self::Sand),
             "metronome" => Some(Self::Metronome),
+            "left-paddle" => Some(Self::Paddle(Direction::Left)),
+            "right-paddle" => Some(Self::Paddle(Direction::Right)),
             _ => None,
         }
     }
@@ -71,6 +76,8 @@ impl fmt::Display for Drawable {
             Self::Sums => out.write_str("sums"),
             Self::Sand => out.write_str("sand"),
             Self::Metronome => out.write_str("metronome"),
+            Self::Paddle(Direction::Left) => out.write_str("left-paddle"),
+            Self::Paddle(Direction::Right) => out.write_str("right-paddle"),
         }
     }
 }
@@ -146,9 +153,11 @@ impl Slot {
             | Drawable::LaneScore(_)
             | Drawable::Metronome => [0.1, 0.1],
             Drawable::Score(_) => [0.7, 0.7],
-            Drawable::Sand | Drawable::Sums | Drawable::Place | Drawable::TeamScore(_) => {
-                [0.0, 0.0]
-            }
+            Drawable::Sand
+            | Drawable::Sums
+            | Drawable::Place
+            | Drawable::TeamScore(_)
+            | Drawable::Paddle(_) => [0.0, 0.0],
         }
         .map(|heights| heights * self.area.height());
         Area {
@@ -177,6 +186,8 @@ mod tests {
             Drawable::Sums,
             Drawable::Sand,
             Drawable::Metronome,
+            Drawable::Paddle(Direction::Left),
+            Drawable::Paddle(Direction::Right),
         ];
         for part in [&of_player[..], &fields, &Team::ALL.map(Drawable::TeamScore), &single].concat()
         {

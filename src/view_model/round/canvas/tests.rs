@@ -198,7 +198,7 @@ fn the_ball_flies_from_drum_to_drum_and_steps_if_motion_is_reduced() {
         show.set_twist(Some(Swing { from, progress }), Penalty::default());
         let scene = show.scene(&[slot(Drawable::Metronome)], GAP, 0.0, is_calm);
         assert!(show.is_moving(), "the next step needs a frame too");
-        let ball = scene.figures.iter().find(|it| it.shape == Shape::Disc(Paint::GOLD));
+        let ball = scene.figures.iter().rfind(|it| it.shape == Shape::Disc(Paint::GOLD));
         let [.., x, y] = ball.unwrap().at.0;
         [x, y]
     };
@@ -208,4 +208,30 @@ fn the_ball_flies_from_drum_to_drum_and_steps_if_motion_is_reduced() {
     assert!(top[1] < left[1]);
     assert_eq!(ball(Direction::Left, 0.9, true), left);
     assert_eq!(ball(Direction::Right, 0.1, true), right);
+}
+
+#[test]
+fn the_ball_lands_on_paddles_that_show_the_counts() {
+    let paddle = |side, left| Slot {
+        area: Area { left, top: 570.0, right: left + 20.0, bottom: 580.0 },
+        ..slot(Drawable::Paddle(side))
+    };
+    let slots = [
+        slot(Drawable::Metronome),
+        paddle(Direction::Left, 515.0),
+        paddle(Direction::Right, 565.0),
+    ];
+    for (from, middle_of_paddle) in [(Direction::Left, 525.0), (Direction::Right, 575.0)] {
+        let mut show = Show::default();
+        show.advance(round(4, 2, None));
+        show.set_twist(Some(Swing { from, progress: 0.0 }), Penalty::default());
+
+        let scene = show.scene(&slots, |_, _, _| None, 0.0, false);
+
+        let ball = scene.figures.iter().find(|it| it.shape == Shape::Disc(Paint::INK)).unwrap().at;
+        let [.., x, y] = ball.0;
+        assert_eq!(x.round(), middle_of_paddle);
+        assert!((y + ball.unit() - AREA.bottom).abs() < 1.0, "the ball is at {y}");
+        assert_eq!(strings(&scene), ["4", "2"]);
+    }
 }

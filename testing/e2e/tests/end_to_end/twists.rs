@@ -4,6 +4,7 @@ use anyhow::{Result, ensure};
 use e2e::{Arrow::Left, Player, Role, Viewport, run_test, wait::until_page};
 
 const SMALL_PHONE: Viewport = Viewport { width: 320, height: 449, touch: true };
+const PHONE: Viewport = Viewport { width: 320, height: 568, touch: true };
 const LAPTOP: Viewport = Viewport { width: 1280, height: 720, touch: false };
 
 /// Whether the page shows a signal, and each part of it lies above the paddles and outside the middle quarter of the
@@ -13,6 +14,22 @@ const SIGNAL_IS_CLEAR: &str = "(() => {
     const parts = [...document.querySelectorAll('.pointer, .light')].map(it => it.getBoundingClientRect());
     const isAside = part => part.right < innerWidth * 3 / 8 || part.left > innerWidth * 5 / 8;
     return parts.length > 0 && parts.every(part => isAside(part) && part.bottom < paddles.top);
+})()";
+
+/// Whether the light leaves the seesaw free, whose weights have the player's counts.
+const LIGHT_IS_BESIDE_SEESAW: &str = "(() => {
+    const [light, seesaw] = ['.light', '.play .seesaw'].map(it => document.querySelector(it)?.getBoundingClientRect());
+    return light && seesaw && light.right <= seesaw.left;
+})()";
+
+/// Whether the ball comes down on the upper edge of both paddles, and a touch on a count reaches its paddle.
+const BALL_LANDS_ON_PADDLES: &str = "(() => {
+    const ball = document.querySelector('.metronome')?.getBoundingClientRect();
+    const paddles = [...document.querySelectorAll('.paddle')];
+    const counts = [...document.querySelectorAll('.paddle-counts > *')].map(it => it.getBoundingClientRect());
+    return counts.length === 2 && counts.every(({ x, y, width, height }, side) =>
+        document.elementFromPoint(x + width / 2, y + height / 2) === paddles[side]
+            && Math.abs(paddles[side].getBoundingClientRect().top - ball.bottom) < 1);
 })()";
 
 /// Whether the page shows a signal that is as wide and as high as a lane.
@@ -57,14 +74,17 @@ fn one_key_follows_the_arrow_without_a_foul() -> Result<()> {
 }
 
 #[test]
-fn the_light_leaves_the_character_of_a_small_phone_free() -> Result<()> {
+fn the_light_leaves_the_character_and_the_counts_of_a_small_phone_free() -> Result<()> {
     run_test(async |testbed| {
         let [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         start_on_small_phone(ana, "Traffic light", "Stop on red!").await?;
 
-        ana.browser().set_viewport(Viewport { width: 360, height: 640, touch: true }).await?;
+        for phone in [PHONE, Viewport { width: 360, height: 640, touch: true }] {
+            ana.browser().set_viewport(phone).await?;
 
-        until_page(ana, SIGNAL_IS_CLEAR).await?;
+            until_page(ana, SIGNAL_IS_CLEAR).await?;
+            until_page(ana, LIGHT_IS_BESIDE_SEESAW).await?;
+        }
         ben.browser().set_viewport(LAPTOP).await?;
         until_page(ben, SIGNAL_IS_AS_LARGE_AS_A_LANE).await
     })
@@ -118,5 +138,26 @@ fn a_player_who_hammers_against_the_beat_is_told_so() -> Result<()> {
         ben.wait_for_paint(&[(".metronome", "--alarm")]).await?;
         until_page(ben, SIGNAL_IS_AS_LARGE_AS_A_LANE).await?;
         ana.inspect("4-beat").await
+    })
+}
+
+#[test]
+fn on_a_phone_the_ball_lands_on_the_paddles_and_these_show_the_counts() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
+        start(ana, "Keep the beat").await?;
+        ana.round().await?;
+
+        for phone in [SMALL_PHONE, PHONE, Viewport { width: 640, height: 360, touch: true }] {
+            ana.browser().set_viewport(phone).await?;
+
+            until_page(ana, BALL_LANDS_ON_PADDLES).await?;
+            ana.wait_for_paint(&[
+                ("[data-draws=left-paddle]", "--on-side"),
+                ("[data-draws=right-paddle]", "--on-side"),
+            ])
+            .await?;
+        }
+        Ok(())
     })
 }
