@@ -44,7 +44,7 @@ struct Cli {
     /// How often a bot presses a key, on average, in presses a second
     #[arg(long, value_name = "NUMBER", default_value_t = 10.0)]
     presses: f64,
-    /// Leave after this many rounds, not at the end of the match; with --host, the match has as many
+    /// Leave after this many rounds, unless the match ends first; with --host, the match has as many, up to 9
     #[arg(long, value_name = "NUMBER")]
     rounds: Option<u32>,
     /// The seed of the bots' presses
