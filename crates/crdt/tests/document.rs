@@ -4,6 +4,8 @@ mod backup;
 mod board;
 mod changed_types;
 mod concurrency;
+mod conflict_model;
+mod conflicts;
 mod counters;
 mod editing;
 mod export;
@@ -27,6 +29,8 @@ mod undo_model;
 mod unknown_fields;
 mod values;
 mod without_undo;
+
+use std::fmt::Debug;
 
 use delta_crdt::document::{Document, Tree};
 use delta_crdt::{Error, List, Register, RowId, Shared};
@@ -155,6 +159,12 @@ fn shopping<const N: usize>(texts: [&str; N]) -> (Page<Shopping>, [RowId; N]) {
     let mut page = Page::<Shopping>::new(1);
     let ids = page.edit(|list| texts.map(|text| list.items.push(item(text))));
     (page, ids)
+}
+
+/// The state with its ids and without its conflicts. A restore drops conflicts, and an undo makes
+/// copies of all that it brings back, after which a copy that had lost is a conflict.
+fn winners(state: &impl Debug) -> String {
+    format!("{state:?}")
 }
 
 fn bytes(value: &impl Serialize) -> Vec<u8> {

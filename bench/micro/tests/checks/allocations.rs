@@ -2,7 +2,8 @@
 //! already, they never do.
 
 use allocation_counter::measure;
-use delta_crdt::{ConcurrentCounter, GSet, Lattice, PnCounter};
+use delta_crdt::document::Document;
+use delta_crdt::{ConcurrentCounter, Error, GSet, Lattice, PnCounter, Register};
 use micro::entries;
 
 const SIZE: u64 = 1_000;
@@ -37,6 +38,26 @@ fn a_merge_without_news_allocates_nothing() {
     let mut set: GSet<u64> = entries(1, SIZE).into_iter().map(|(replica, ..)| replica).collect();
     let same = set.clone();
     assert_eq!(allocations(|| assert!(!set.merge(&same))), 0);
+}
+
+/// A clone allocates whatever its original has allocated.
+#[test]
+fn only_a_register_with_a_conflict_allocates() {
+    for (bens_value, expected) in [(1, 0), (2, 1)] {
+        let [mut ana, ben] = [(1, 1), (2, bens_value)].map(|(writer, value)| {
+            let mut page = Document::<Register<u8>>::default();
+            let set = |register: &mut Register<u8>| {
+                register.set(value);
+                Ok::<_, Error>(())
+            };
+            page.edit(writer, usize::MAX, set).unwrap();
+            page
+        });
+
+        ana.merge(ben.tree(), usize::MAX).unwrap();
+
+        assert_eq!(allocations(|| assert_eq!(&ana.state().clone(), ana.state())), expected);
+    }
 }
 
 /// One allocation takes the entries aside, and one makes space for all.

@@ -15,7 +15,7 @@ use super::{
     comparison::Comparison,
     copy::{self, Identity},
     dots::{Dot, Span},
-    nodes::{ByDot, ByParent, Node},
+    nodes::{ByDot, ByParent, Form, Node},
     reader::{Purpose, Reader, Scope},
     visit::{Kind, Shared, Step, Visit},
     writer::Writer,
@@ -78,7 +78,9 @@ fn copy_missing(comparison: &Comparison<'_>) {
     // Several instances in the backup can have one home, which must get each of their writes once.
     let mut missing = ByParent::default();
     for (parent, home) in comparison.twins() {
-        for node in content(backup, parent).filter(|it| !comparison.is_covered(it)) {
+        // A value that needs no copy still hides the values that have lost to it.
+        let matters = |node: &&Node| node.form == Form::Value || !comparison.is_covered(node);
+        for node in content(backup, parent).filter(matters) {
             missing.insert(&Node { parent: home, ..node.clone() });
         }
     }
@@ -90,7 +92,7 @@ fn copy_missing(comparison: &Comparison<'_>) {
             tops.insert(node.clone());
         }
         let shown = shown::select(tops, backup);
-        for top in shown.below(Span::of(Dot::ROOT)) {
+        for top in shown.below(Span::of(Dot::ROOT)).filter(|it| !comparison.is_covered(it)) {
             copy::write(writer, top, &shown, home, Identity::Same);
         }
     }

@@ -1,6 +1,6 @@
 //! A value that is replaced as a whole.
 
-use alloc::{string::String, sync::Arc};
+use alloc::{boxed::Box, string::String, sync::Arc, vec::Vec};
 use core::fmt::{self, Debug, Formatter};
 
 use serde::{Serialize, de::DeserializeOwned};
@@ -9,6 +9,7 @@ use super::{Shared, value};
 use crate::{
     document::{
         Visit,
+        chunks::Chunks,
         nodes::{Form, Node},
         reader::{Purpose, Reader},
         visit::{Kind, Step, Unknown},
@@ -22,7 +23,10 @@ use crate::{
 /// Requires the `shared` feature of `delta-crdt`.
 ///
 /// A write replaces every value that its replica has seen. Of concurrent writes, all replicas pick
-/// the same one, which need not be the later one. `T` needs `Default` and serde's traits.
+/// the same one, which need not be the later one. The others remain as [conflicts](Self::conflicts).
+/// `T` needs `Default` and serde's traits.
+///
+/// Two registers are equal if their values and their conflicts are.
 ///
 /// ```
 /// use delta_crdt::Register;
@@ -35,6 +39,9 @@ use crate::{
 #[derive(Clone, Default)]
 pub struct Register<T> {
     value: T,
+    /// The values that have lost and may be conflicts, the highest rank first. Only `PartialEq` can
+    /// tell which of them are equal, because equal values can differ in their bytes.
+    rivals: Box<[T]>,
     source: Source,
     unknown: Unknown,
 }
@@ -55,12 +62,47 @@ enum Source {
 impl<T> Register<T> {
     /// Creates a register with a value.
     pub fn new(value: T) -> Self {
-        Self { value, source: Source::Set, unknown: Unknown::NONE }
+        Self { value, rivals: Box::default(), source: Source::Set, unknown: Unknown::NONE }
     }
 
     /// Returns the value.
     pub fn get(&self) -> &T {
         &self.value
+    }
+
+    /// Returns the values that have lost to concurrent writes, in the same order on all replicas.
+    ///
+    /// Each value comes once, and none equals [the winner](Self::get). Any write ends all conflicts
+    /// that its replica has seen, even a write of the winner's value.
+    ///
+    /// An undo or a restore writes a copy of an earlier value. A copy that loses is a conflict only
+    /// if the winner is a copy too. So a write that was taken back leaves no conflict, and the undo
+    /// of a write or a removal brings back the conflicts that it had ended.
+    ///
+    /// ```
+    /// use delta_crdt::{Error, Register, document::Document};
+    ///
+    /// let mut ana = Document::<Register<String>>::default();
+    /// let mut ben = Document::<Register<String>>::default();
+    /// ana.edit(1, 1_000, |drink| Ok::<_, Error>(drink.set("tea".into())))?;
+    /// ben.edit(2, 1_000, |drink| Ok::<_, Error>(drink.set("mate".into())))?;
+    /// ana.merge(ben.tree(), 1_000)?;
+    /// assert_eq!(ana.state().get(), "mate");
+    /// assert!(ana.state().conflicts().eq(["tea"]));
+    ///
+    /// ana.edit(1, 1_000, |drink| Ok::<_, Error>(drink.set("tea and mate".into())))?;
+    /// assert_eq!(ana.state().conflicts().count(), 0);
+    /// # Ok::<(), Error>(())
+    /// ```
+    pub fn conflicts(&self) -> impl Iterator<Item = &T>
+    where
+        T: PartialEq,
+    {
+        self.rivals.iter().enumerate().filter_map(|(index, rival)| {
+            let equals_winner = self.is_readable() && *rival == self.value;
+            let is_repeated = self.rivals[..index].contains(rival);
+            (!equals_winner && !is_repeated).then_some(rival)
+        })
     }
 
     /// Returns false if the stored value is not a `T`, because another version of `T` wrote it.
@@ -75,12 +117,13 @@ impl<T> Register<T> {
     /// with [`Error::Unreadable`].
     pub fn set(&mut self, value: T) {
         self.value = value;
+        self.rivals = Box::default();
         self.source = Source::Set;
     }
 
     /// Replaces the value, even if the stored one is not [readable](Self::is_readable).
     pub fn overwrite(&mut self, value: T) {
-        self.value = value;
+        self.set(value);
         self.source = Source::Overwritten;
     }
 }
@@ -92,18 +135,6 @@ impl<T: Default + Serialize + DeserializeOwned> Register<T> {
             *self = Self::default();
             return;
         };
-        if let Purpose::FindPartial(partial) = reader.purpose {
-            if value::decode::<T>(winner).is_some_and(|it| !value::is_whole(&it, winner)) {
-                partial.borrow_mut().insert(winner.clone());
-            }
-        } else {
-            for node in &nodes {
-                if node.dot != winner.dot && value::decode::<T>(node).is_none() {
-                    reader.report_unreadable(node);
-                }
-            }
-        }
-
         let is_current = matches!(
             &self.source,
             Source::Node { bytes, .. } if Arc::ptr_eq(bytes, &winner.value)
@@ -117,6 +148,30 @@ impl<T: Default + Serialize + DeserializeOwned> Register<T> {
         if !self.is_readable() {
             reader.report_unreadable(winner);
         }
+
+        if let Purpose::FindPartial(partial) = reader.purpose {
+            if self.is_readable() && !value::is_whole(&self.value, winner) {
+                partial.borrow_mut().insert(winner.clone());
+            }
+        } else if nodes.len() > 1 {
+            self.read_losers(&nodes, winner, reader);
+        } else if !self.rivals.is_empty() {
+            self.rivals = Box::default();
+        }
+    }
+
+    fn read_losers(&mut self, nodes: &[&Node], winner: &Node, reader: &Reader<'_>) {
+        // One write has an instance in each insertion of its key, and only one of them is the original.
+        let has_original_won = nodes.iter().any(|it| it.origin == winner.origin && !it.is_copy());
+        let mut rivals = Vec::new();
+        for node in losers(nodes, winner, self.is_readable()).iter() {
+            match value::decode(node) {
+                None => reader.report_unreadable(node),
+                Some(_) if node.is_copy() && has_original_won => {}
+                Some(value) => rivals.push(value),
+            }
+        }
+        self.rivals = rivals.into();
     }
 
     fn write(&self, visit: Visit<'_>, writer: &Writer<'_>) {
@@ -151,6 +206,19 @@ impl<T: Default + Serialize + DeserializeOwned> Register<T> {
 
 fn winner<'a>(nodes: &[&'a Node]) -> Option<&'a Node> {
     nodes.iter().copied().max_by_key(|node| node.rank())
+}
+
+/// The nodes that are worth decoding besides the winner, the highest rank first.
+fn losers(nodes: &[&Node], winner: &Node, is_winner_readable: bool) -> Chunks<Node> {
+    let mut losers = Chunks::<Node>::new();
+    for &node in nodes {
+        // Two replicas often write the same, as when both tick a box or restore one backup.
+        let is_same = node.form == winner.form && node.value == winner.value;
+        if !(is_same && is_winner_readable) {
+            losers.insert(losers.seek(&|other| other.rank() > node.rank()), node.clone());
+        }
+    }
+    losers
 }
 
 /// Writes the bytes unless the tree has them. A value that is new also replaces the losers of
@@ -211,7 +279,8 @@ impl From<&str> for Register<String> {
 
 impl<T: PartialEq> PartialEq for Register<T> {
     fn eq(&self, other: &Self) -> bool {
-        self.value == other.value
+        // A view that compares two states must notice a conflict that has come or gone.
+        self.value == other.value && self.conflicts().eq(other.conflicts())
     }
 }
 

@@ -63,10 +63,12 @@ impl Model<'_> {
         self.all(wanted).filter(|index| !is_seen(index)).collect()
     }
 
-    /// Any one of the concurrent writes may win.
-    fn allows(&self, row: Option<RowId>, value: usize) -> bool {
+    /// Any one of the concurrent writes may win, and the others are its conflicts.
+    fn allows(&self, row: Option<RowId>, register: &Register<usize>) -> bool {
         let writes = self.standing(Write(row), Write(row));
-        writes.contains(&value) || (writes.is_empty() && value == 0)
+        let mut shown = Vec::from_iter(register.conflicts().chain([register.get()]).copied());
+        shown.sort_unstable();
+        shown == writes || (writes.is_empty() && shown == [0])
     }
 
     fn count(&self, insertion: Option<usize>) -> i64 {
@@ -74,7 +76,7 @@ impl Model<'_> {
     }
 
     fn check(&self, state: &State) {
-        assert!(self.allows(None, *state.register.get()));
+        assert!(self.allows(None, &state.register));
         assert_eq!(state.counter.value(), self.count(None));
         for key in 0..KEYS {
             let insertions = self.standing(InsertValue(key), RemoveValue(key));
@@ -90,7 +92,7 @@ impl Model<'_> {
         let mut shown: Vec<_> = state.list.ids().collect();
         shown.sort_unstable();
         assert_eq!(shown, Vec::from_iter(rows.collect::<BTreeSet<_>>()));
-        assert!(state.list.iter().all(|(id, row)| self.allows(Some(id), *row.get())));
+        assert!(state.list.iter().all(|(id, row)| self.allows(Some(id), row)));
     }
 }
 

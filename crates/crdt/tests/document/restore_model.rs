@@ -3,7 +3,7 @@
 use proptest::prelude::{any, proptest};
 
 use super::plain_rust::{Folder, content, meddle};
-use super::{Dice, Page};
+use super::{Dice, Page, winners};
 
 const ROOM: u8 = 1;
 
@@ -80,14 +80,14 @@ fn restore_and_undo(mut dice: Dice) {
 
         page.restore(&source.document.backup());
         watcher.merge(&page.delta);
-        assert_eq!(page.state(), source.state());
+        assert_eq!(winners(page.state()), winners(source.state()));
         assert_eq!(watcher.tree(), page.tree());
 
         assert!(page.undo());
         assert_eq!(content(page.state()), content(before.state()));
-        assert_eq!(page.state(), before.state());
+        assert_eq!(winners(page.state()), winners(before.state()));
         if page.redo() {
-            assert_eq!(page.state(), source.state());
+            assert_eq!(winners(page.state()), winners(source.state()));
         }
     }
 }

@@ -3,7 +3,7 @@
 use delta_crdt::{Map, Register, Set, Shared};
 use proptest::prelude::{any, proptest};
 
-use super::{Dice, Page};
+use super::{Dice, Page, winners};
 
 /// All maps use the key 0, so that concurrent edits always meet.
 #[derive(Shared, Clone, Debug, Default, PartialEq)]
@@ -97,9 +97,9 @@ fn undo_and_redo_a_group(mut dice: Dice) {
 
         for _ in 0..2 {
             assert!(page.undo());
-            assert_eq!(page.state(), crowded.state());
+            assert_eq!(winners(page.state()), winners(crowded.state()));
             assert!(page.redo());
-            assert_eq!(page.state(), &edited);
+            assert_eq!(winners(page.state()), winners(&edited));
         }
     }
 }
