@@ -174,8 +174,10 @@ impl<T: Shared> Document<T> {
     /// As [`edit`](Self::edit), for a change that the program makes on its own, such as a clean-up.
     ///
     /// This edit is no step, so no [undo](Self::undo) takes it back. It does not end the step that
-    /// [`amend`](Self::amend) continues, and what could be redone still can. An undo treats it as
-    /// the edit of another replica.
+    /// [`amend`](Self::amend) continues, and what could be redone still can.
+    ///
+    /// What it writes into a new row or key goes with the undo of that row or key, and returns with
+    /// the redo. But if it has replaced a write of another replica, it keeps the row like that write.
     ///
     /// # Errors
     /// As for [`edit`](Self::edit).
@@ -244,6 +246,8 @@ impl<T: Shared> Document<T> {
     ///
     /// Replicas that restore one backup at the same time each write its rows. The rows then show
     /// once, but take their space several times. A restore into a new document writes each row once.
+    /// Of a register it copies only the winner, and not the [conflicts](crate::Register::conflicts).
+    /// A key that several replicas have inserted at once keeps the winner of each insertion.
     ///
     /// A backup with this document's [id](Self::set_id) is first merged, like the state of any
     /// replica, and an undo does not take that merge back. Any other backup is copied, so its rows
@@ -394,6 +398,7 @@ impl Untyped {
         let diff = self.tree.apply(delta);
         let news = self.accept_own(&diff, limit, before)?;
         if !is_recorded {
+            self.history.stepless.add(&diff);
             for share in diff.added.into_iter().filter(|node| node.form == Form::Share) {
                 self.unrecorded_shares.insert(share);
             }
@@ -463,7 +468,7 @@ impl Untyped {
         for record in group.records() {
             let edit = self.begin(writer);
             let writer = Writer::new(&self.tree, &edit);
-            record.revert(&writer, limit);
+            record.revert(&writer, &self.history.stepless, limit);
             let diff = match writer.finish() {
                 Ok((delta, _)) => self.tree.apply(&delta),
                 Err(error) => {

@@ -150,6 +150,11 @@ impl Dots {
         self.insert(Span { start: span.end, ..around });
     }
 
+    /// Removes the lowest span of a set that is not empty.
+    pub(crate) fn remove_first_span(&mut self) {
+        self.take(self.spans.nth(0));
+    }
+
     fn take(&mut self, at: Cursor) -> Span {
         let span = self.spans.remove(at);
         self.count -= u64::from(span.end - span.start);

@@ -2,11 +2,13 @@
 
 mod group;
 mod record;
+mod stepless;
 
 use alloc::collections::VecDeque;
 
 pub(super) use group::Group;
 pub(super) use record::Record;
+use stepless::Stepless;
 
 use super::{
     tree::{Diff, Tree},
@@ -33,6 +35,7 @@ pub(super) struct History {
     bytes: usize,
     /// Whether the next edit joins the last group.
     is_group_open: bool,
+    pub(super) stepless: Stepless,
 }
 
 impl History {

@@ -123,13 +123,16 @@ fn run(mut dice: Dice) {
         if let Some(id) = any_row(ben.state(), &mut dice)
             && dice.below(2) == 0
         {
-            bens_names.insert(id, name);
             if dice.below(3) == 0 {
-                // An edit without undo counts as Ben's.
+                // An edit without undo counts as Ben's only if it replaces his name.
+                if bens_names.remove(&id) == Some(names(ben.state())[&id]) {
+                    bens_names.insert(id, name);
+                }
                 grouped.edit_without_undo(|folder| rename(folder, id, name));
                 single.edit_without_undo(|folder| rename(folder, id, name));
                 ben.merge(&grouped.delta);
             } else {
+                bens_names.insert(id, name);
                 ben.edit(|folder| rename(folder, id, name));
                 grouped.pull(&ben);
                 single.pull(&ben);

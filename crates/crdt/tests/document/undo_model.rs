@@ -6,7 +6,7 @@ use delta_crdt::{Counter, List, Register, RowId, Set, Shared};
 use proptest::prelude::{any, proptest};
 
 use super::plain_rust::{Folder, content, meddle};
-use super::{Dice, Page};
+use super::{Dice, Page, winners};
 
 fn edit(page: &mut Page<Folder>, spare: &mut Folder, dice: &mut Dice) {
     page.edit(|folder| {
@@ -74,6 +74,14 @@ struct Plain {
     tags: BTreeSet<usize>,
 }
 
+impl Plain {
+    /// The numbers of all writes in the row.
+    fn writes(&self) -> BTreeSet<usize> {
+        let additions = self.additions.iter().map(|&(_, number)| number);
+        additions.chain(self.tags.iter().copied()).chain([self.value]).collect()
+    }
+}
+
 type Rows = BTreeMap<RowId, Plain>;
 
 enum Operation {
@@ -90,8 +98,13 @@ enum Operation {
     Restore(Plain),
 }
 
-/// Applies an operation to a row, and returns its inverse if it had an effect.
-fn apply(rows: &mut Rows, (id, operation): (RowId, Operation)) -> Option<(RowId, Operation)> {
+/// Applies an operation to a row, and returns its inverse if it had an effect. The `dispensable`
+/// writes don't keep a row.
+fn apply(
+    rows: &mut Rows,
+    (id, operation): (RowId, Operation),
+    dispensable: &BTreeSet<usize>,
+) -> Option<(RowId, Operation)> {
     let inverse = match (operation, rows.get_mut(&id)) {
         (Operation::Replace { from, to }, Some(row)) if row.value == from => {
             row.value = to;
@@ -106,9 +119,7 @@ fn apply(rows: &mut Rows, (id, operation): (RowId, Operation)) -> Option<(RowId,
         }
         (Operation::Untag(tag), Some(row)) => Operation::Tag(row.tags.take(&tag)?),
         (Operation::Remove(own), Some(row))
-            if row.value == own.value
-                && row.additions.is_subset(&own.additions)
-                && row.tags.is_subset(&own.tags) =>
+            if row.writes().difference(&own.writes()).all(|it| dispensable.contains(it)) =>
         {
             Operation::Restore(rows.remove(&id)?)
         }
@@ -167,30 +178,38 @@ fn run_together(mut dice: Dice) {
     let mut pages = [1, 2, 3].map(Page::<List<Row>>::new);
     let mut stacks: [[Vec<_>; 2]; 3] = Default::default();
     let mut rows = Rows::new();
+    // For each page, its writes that stand for no friend's write, and those of them without undo.
+    let mut writes: [[BTreeSet<usize>; 2]; 3] = Default::default();
 
     for number in 1..120 {
         let turn = dice.below(3);
         let page = &mut pages[turn];
         let [done, undone] = &mut stacks[turn];
+        let [own, dispensable] = &mut writes[turn];
         match dice.below(7) {
             0 | 1 => {
                 assert_eq!(page.undo(), !done.is_empty());
-                undone.extend(done.pop().and_then(|step| apply(&mut rows, step)));
+                undone.extend(done.pop().and_then(|step| apply(&mut rows, step, dispensable)));
             }
             2 => {
                 assert_eq!(page.redo(), !undone.is_empty());
-                done.extend(undone.pop().and_then(|step| apply(&mut rows, step)));
+                done.extend(undone.pop().and_then(|step| apply(&mut rows, step, dispensable)));
             }
             3 => {
-                // For the model, an edit without undo is that of another writer.
+                // An edit without undo has a share of its own in a counter.
                 let fresh = (page.writer + 10, number);
                 let step = page.edit_without_undo(|list| edit_row(list, &rows, fresh, &mut dice));
-                apply(&mut rows, step);
+                if !matches!(step.1, Operation::Replace { from, .. } if !own.contains(&from)) {
+                    own.insert(number);
+                    dispensable.insert(number);
+                }
+                apply(&mut rows, step, dispensable);
             }
             _ => {
                 let fresh = (page.writer, number);
                 let step = page.edit(|list| edit_row(list, &rows, fresh, &mut dice));
-                done.extend(apply(&mut rows, step));
+                done.extend(apply(&mut rows, step, dispensable));
+                own.insert(number);
                 undone.clear();
             }
         }
@@ -227,7 +246,7 @@ fn run_apart(mut dice: Dice) {
                 page.restore(&backup);
                 let mut elsewhere = Page::<Folder>::new(9);
                 elsewhere.restore(&backup);
-                assert_eq!(page.state(), elsewhere.state());
+                assert_eq!(winners(page.state()), winners(elsewhere.state()));
             }
             _ => {
                 let before = page.state().clone();
@@ -242,7 +261,11 @@ fn run_apart(mut dice: Dice) {
                 if !page.delta.is_empty() {
                     undone.undo();
                 }
-                assert_eq!(undone.state(), &before, "an undo restores the ids too");
+                assert_eq!(
+                    winners(undone.state()),
+                    winners(&before),
+                    "an undo restores the ids too"
+                );
             }
         }
         assert_eq!(page.state(), page.fork::<Folder>(0).state());

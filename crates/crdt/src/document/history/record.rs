@@ -10,6 +10,7 @@ mod restored;
 use alloc::{boxed::Box, vec, vec::Vec};
 
 use self::{instances::Spared, restored::Restored};
+use super::stepless::Stepless;
 use crate::{
     document::{
         Tree,
@@ -99,13 +100,18 @@ impl Record {
     }
 
     /// Removes what the edit added, and restores what it removed, except where others have written.
-    pub(in crate::document) fn revert(&self, writer: &Writer<'_>, limit: usize) {
-        let vacated = self.remove_added(writer);
+    pub(in crate::document) fn revert(
+        &self,
+        writer: &Writer<'_>,
+        stepless: &Stepless,
+        limit: usize,
+    ) {
+        let vacated = self.remove_added(writer, stepless);
         self.restore_removed(writer, &vacated, limit.max(writer.tree.node_bytes()));
     }
 
     /// Returns the origins of the nodes that it removes.
-    fn remove_added(&self, writer: &Writer<'_>) -> Dots {
+    fn remove_added(&self, writer: &Writer<'_>, stepless: &Stepless) -> Dots {
         let tree = writer.tree;
         let mut added = Vec::new();
         for node in &self.added {
@@ -114,7 +120,7 @@ impl Record {
                 None => added.extend(instances(node, tree).filter(|it| !self.spared.contains(it))),
             }
         }
-        let kept = kept(&added, &dots(&self.added), tree);
+        let kept = kept(&added, &dots(&self.added), stepless, tree);
         let mut vacated = Dots::default();
         for node in added.into_iter().filter(|node| kept.get(node.dot).is_none()) {
             writer.remove(node.dot);
@@ -197,8 +203,8 @@ fn parents(recorded: &Node, writer: &Writer<'_>) -> Vec<Dot> {
 ///
 /// Such a row stays whole. A key comes into being with the first write to its value, such as a
 /// vote, so that write is taken back. Only its registers stay, which would otherwise be blank.
-fn kept(added: &[&Node], own: &Dots, tree: &Tree) -> ByDot {
-    let in_use = in_use(added, own, tree);
+fn kept(added: &[&Node], own: &Dots, stepless: &Stepless, tree: &Tree) -> ByDot {
+    let in_use = in_use(added, own, stepless, tree);
     let index = tree.children();
     let mut whole = ByDot::new();
     let mut keys = Vec::new();
@@ -221,10 +227,12 @@ fn kept(added: &[&Node], own: &Dots, tree: &Tree) -> ByDot {
 }
 
 /// The origins of the added rows and keys below which others have written.
-fn in_use(added: &[&Node], own: &Dots, tree: &Tree) -> Dots {
+fn in_use(added: &[&Node], own: &Dots, stepless: &Stepless, tree: &Tree) -> Dots {
     let mut in_use = Dots::default();
     for &node in added {
-        if !tree.children().below(Span::of(node.dot)).any(|it| is_foreign_write(it, own)) {
+        let children = tree.children().below(Span::of(node.dot));
+        let mut foreign = children.filter(|it| is_foreign_write(it, own));
+        if !foreign.any(|it| has_work_of_others(it, own, stepless, tree)) {
             continue;
         }
         let mut next = Some(node);
@@ -238,7 +246,18 @@ fn in_use(added: &[&Node], own: &Dots, tree: &Tree) -> Dots {
     in_use
 }
 
-/// Whether a node is a write of others that keeps its row in use. A move does not count.
+/// Whether a foreign write keeps its row in use. A dispensable one does so only if others have
+/// written below it.
+fn has_work_of_others(foreign: &Node, own: &Dots, stepless: &Stepless, tree: &Tree) -> bool {
+    if !stepless.is_dispensable(foreign) {
+        return true;
+    }
+    let mut nodes = ByDot::new();
+    copy::gather(foreign, tree.children(), &mut nodes);
+    nodes.iter().any(|node| is_foreign_write(node, own) && !stepless.is_dispensable(node))
+}
+
+/// Whether a node is a write from outside the record. A move does not count.
 fn is_foreign_write(node: &Node, own: &Dots) -> bool {
     !own.contains(node.origin) && node.label != Kind::Move as u32 && node.form != Form::Archive
 }
