@@ -37,6 +37,16 @@ const COUNTER_3: &str = include_str!("released/counter-0.1.16.txt");
 /// The bytes of that counter's backup as JSON.
 const COUNTER_3_BACKUP: &str = include_str!("released/counter-backup-0.1.16.txt");
 
+/// As [`TRIP`], in format 3. Two writers have set the title at once. One has overwritten the first
+/// person and undone that, while the other wrote "Alma". The second person was removed and restored.
+const TRIP_3: &str = include_str!("released/trip-0.1.17.txt");
+
+/// The bytes of that trip's backup as JSON. They name room 1.
+const TRIP_3_BACKUP: &str = include_str!("released/trip-backup-0.1.17.txt");
+
+/// As [`FOLDERS_WITH_IDS`], in format 3. The histories have edits without undo.
+const FOLDERS_3: &str = include_str!("released/folders-0.1.17.txt");
+
 /// A register with units and empty arrays.
 const UNITS: &str = include_str!("released/units-0.1.15.txt");
 
@@ -89,7 +99,7 @@ fn lines_of(trip: &str) -> [&str; 3] {
 
 #[test]
 fn a_released_document_opens_with_its_values_and_row_ids() {
-    for [tree, state, export] in [TRIP, TRIP_2].map(lines_of) {
+    for [tree, state, export] in [TRIP, TRIP_2, TRIP_3].map(lines_of) {
         let page = open::<Trip>(tree, 9);
 
         assert!(!page.document.has_unreadable());
@@ -167,8 +177,9 @@ fn a_key_of_today_equals_the_released_one() {
 
 #[test]
 fn released_backups_and_their_documents_open_whole() {
-    let lines = Vec::from_iter(FOLDERS_2.lines().chain(FOLDERS_WITH_IDS.lines()));
-    assert_eq!(lines.len(), 48);
+    let lines =
+        Vec::from_iter([FOLDERS_2, FOLDERS_WITH_IDS, FOLDERS_3].into_iter().flat_map(str::lines));
+    assert_eq!(lines.len(), 72);
     // One page restores them all in turn, although their documents have the same writer ids.
     let mut restorer = Page::<Folder>::in_room(3, 9);
 
@@ -261,4 +272,28 @@ fn a_counter_with_archives_opens_with_its_value() {
     let mut elsewhere = Page::<Counter>::in_room(2, 99);
     elsewhere.restore(&bytes_of(COUNTER_3_BACKUP));
     assert_eq!(elsewhere.state().value(), 5);
+}
+
+#[test]
+fn a_tree_of_format_3_is_written_with_its_released_bytes() {
+    for json in FOLDERS_3.lines().step_by(3) {
+        assert_eq!(serde_json::to_string(open::<Folder>(json, 9).tree()).unwrap(), json);
+    }
+}
+
+#[test]
+fn a_released_document_and_its_backup_show_the_conflict_that_they_have_stored() {
+    let [tree, state, _] = lines_of(TRIP_3);
+    let [mut own, mut other] = [1, 2].map(|room| Page::<Trip>::in_room(room, 9));
+    own.restore(&bytes_of(TRIP_3_BACKUP));
+    other.restore(&bytes_of(TRIP_3_BACKUP));
+
+    for page in [open::<Trip>(tree, 9), own] {
+        let trip = page.state();
+        assert_eq!(format!("{trip:?}"), state);
+        assert!(trip.title.conflicts().eq(["Oslo"]));
+        assert!(trip.people.iter().all(|(_, name)| name.conflicts().count() == 0));
+    }
+    assert_eq!(format!("{:?}", other.state()), state);
+    assert_eq!(other.state().title.conflicts().count(), 0);
 }

@@ -47,6 +47,14 @@ const SPLIT_LIST_REQUESTS: &str = include_str!("released/open-tab-requests-0.1.1
 /// A device of 0.1.16 with 517 pieces, each of which has a row with its number.
 const MANY_PIECES: &str = include_str!("released/many-pieces-on-device-0.1.16.txt");
 
+/// A list of 0.1.17 with 90 rows, of which the eighth is removed but not purged. Two pages have written "tea" and "mate"
+/// into its last row at once.
+const CONFLICT_ON_DEVICE: &str = include_str!("released/conflict-on-device-0.1.17.txt");
+const CONFLICT_ON_SERVER: &str = include_str!("released/conflict-on-server-0.1.17.txt");
+
+/// A saved session of format 18, of a list that is not kept. "jam" is removed, and "oil" was removed and restored.
+const WORDS_SESSION_18: &str = include_str!("released/words-session-0.1.17.txt");
+
 fn store_with(pieces: &str) -> MemoryStore {
     let mut memory = MemoryStore::default();
     for line in lines(pieces) {
@@ -90,15 +98,18 @@ fn released_pieces_open_from_the_device_and_from_the_server() {
 
 #[test]
 fn a_released_session_of_a_derived_state_opens_with_its_row_ids() {
-    let saved = lines(WORDS_SESSION).pop();
-    let config = Config { saved, incarnation: 1, ..config(0, Opening::Create) };
+    for (saved, oil) in [(WORDS_SESSION, 2), (WORDS_SESSION_18, 3)] {
+        let saved = lines(saved).pop();
+        let config = Config { saved, incarnation: 1, ..config(0, Opening::Create) };
 
-    let mut session: Session<Shared<Tree, (), Edited<Words>>> =
-        Session::open(config, "test", &Setup::default(), Instant::default());
+        let mut session: Session<Shared<Tree, (), Edited<Words>>> =
+            Session::open(config, "test", &Setup::default(), Instant::default());
 
-    assert_eq!(session.poll_error(), None);
-    let rows = alloc::format!("{:?}", session.value());
-    assert_eq!(rows, r#"{2271496976086382364-1: "tea", 2271496976086382364-2: "oil"}"#);
+        assert_eq!(session.poll_error(), None);
+        let writer = 2_271_496_976_086_382_364_u64;
+        let rows = alloc::format!(r#"{{{writer}-1: "tea", {writer}-{oil}: "oil"}}"#);
+        assert_eq!(alloc::format!("{:?}", session.value()), rows);
+    }
 }
 
 /// Releases up to 0.1.14 read only trees of format 1, and would misread today's values if they got them.
@@ -240,6 +251,24 @@ fn a_released_device_with_more_pieces_than_a_server_keeps_opens_whole_and_is_tid
     assert!(ana.device.pieces.len() <= limits::LOOSE_PIECES, "{}", ana.device.pieces.len());
     assert_eq!(ana.reopen_offline().words(), ana.words());
     assert_eq!(Tab::new(3, server).words(), ana.words());
+}
+
+#[test]
+fn a_released_list_opens_whole_with_the_text_that_had_lost() {
+    for (device, server) in [(CONFLICT_ON_DEVICE, ""), ("", CONFLICT_ON_SERVER)] {
+        let [device, mut server] = [device, server].map(store_with);
+
+        let mut tab: Tab = Tab::open(2, device, &mut server);
+        tab.pass(9 * SECOND, &mut server);
+
+        assert_eq!(tab.errors(), []);
+        for tab in [tab.reopen_offline(), Tab::new(3, &mut server), tab] {
+            assert_eq!(tab.words()[..89], split_list(90)[..89]);
+            let (_, last) = tab.session.value().iter().nth(89).unwrap();
+            assert_eq!(last.get(), "tea");
+            assert!(last.conflicts().eq(["mate"]));
+        }
+    }
 }
 
 fn at_noon(keep: Keep) -> Setup {
