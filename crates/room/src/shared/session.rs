@@ -104,7 +104,7 @@ impl<T: State, M: EphemeralMessage> Session<Shared<T, M>> {
 
 /// Either kind of state.
 impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
-    /// A number that rises whenever the state changes.
+    /// A number that rises whenever the state or its undo history changes.
     #[must_use]
     pub const fn version(&self) -> u64 {
         self.application().version
@@ -213,6 +213,10 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
 
     /// Clears the history of edits to undo or redo.
     pub fn clear_history(&mut self) {
+        if self.can_revert(Direction::Undo) || self.can_revert(Direction::Redo) {
+            // The page's components ask again whether there is a step only if the version rises.
+            self.shared_mut().version += 1;
+        }
         self.shared_mut().value.clear_history();
     }
 

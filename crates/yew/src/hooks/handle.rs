@@ -22,6 +22,7 @@ pub(super) trait Access<T> {
     fn edit(&self, step: UndoStep, edit: Edit<'_, T>) -> Result<(), Error>;
     fn revert(&self, direction: Direction) -> Result<bool, Error>;
     fn can_revert(&self, direction: Direction) -> bool;
+    fn clear_history(&self);
     fn backup(&self) -> Vec<u8>;
     fn restore(&self, backup: &[u8]) -> Result<(), Error>;
     fn report(&self, error: Error);
@@ -69,7 +70,10 @@ impl<T: Shared + 'static> RoomHandle<T> {
     /// As [`edit`](Self::edit), for a change that the page makes on its own, such as a clean-up or a timer's tick.
     ///
     /// This edit is no step, so no [undo](Self::undo) takes it back. It does not end the step that
-    /// [`amend`](Self::amend) continues, and what could be redone still can. An undo treats it as a friend's edit.
+    /// [`amend`](Self::amend) continues, and what could be redone still can.
+    ///
+    /// What it writes into a new row goes with the undo of that row, and returns with the redo. But if it has replaced a
+    /// friend's write, the row stays.
     ///
     /// # Errors
     ///
@@ -140,6 +144,16 @@ impl<T: Shared + 'static> RoomHandle<T> {
         self.0.can_revert(Direction::Redo)
     }
 
+    /// Forgets all that this page could [undo](Self::undo) or [redo](Self::redo). Call it after a
+    /// [restore](Self::restore) or an import that fills a new room, so that no undo empties the room again.
+    ///
+    /// # Panics
+    ///
+    /// Inside an edit of the same room.
+    pub fn clear_history(&self) {
+        self.0.clear_history();
+    }
+
     /// The whole state as bytes, for [`restore`](Self::restore). Unlike an export through serde, a backup has the ids
     /// of the rows, and the data that this version of the page can't read. It is not encrypted. It names its room
     /// by a hash, which gives no access.
@@ -153,7 +167,8 @@ impl<T: Shared + 'static> RoomHandle<T> {
     }
 
     /// Replaces the state, for everybody, with a [backup](Self::backup) of this or another room. Like any edit, a
-    /// restore removes only what this page has seen. It is one step to undo, even if it changes nothing.
+    /// restore removes only what this page has seen. It is one step to undo, even if it changes nothing, unless
+    /// you [clear the history](Self::clear_history) afterwards.
     ///
     /// A backup of this room is merged first, as if a friend had sent it. So an undo keeps the backup's changes that
     /// this page had not received, and later changes that this page has not received win over the backup. To roll a

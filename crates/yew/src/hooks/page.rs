@@ -274,7 +274,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             self.warnings.queue(error);
         }
         // The first content must not be undoable.
-        self.act(Session::clear_history);
+        self.clear_history();
     }
 
     pub(super) fn end(&self, ending: Ending) {

@@ -76,6 +76,21 @@ fn a_restore_that_changes_nothing_tells_the_page_that_it_has_a_step_to_undo() {
     assert!(tab.session.version() > version);
 }
 
+#[test]
+fn a_page_learns_that_its_history_was_cleared_and_keeps_the_restored_rows() {
+    let mut old = alone(INVITATION, "other", 0);
+    old.edit(|words| _ = words.push("tea".into()));
+    let mut new = alone(INVITATION, "test", 0);
+    new.session.restore(new.now, &old.session.backup()).unwrap();
+    let version = new.session.version();
+
+    new.session.clear_history();
+
+    assert!(new.session.version() > version);
+    assert_eq!(new.session.revert(new.now, Direction::Undo), Ok(false));
+    assert_eq!(new.words(), ["tea"]);
+}
+
 /// If this hash changed, a room would take its stored backups for those of another room.
 #[test]
 fn a_backup_names_its_room_by_a_lasting_hash_of_its_invitation_application_and_secret() {

@@ -12,7 +12,7 @@ use seesaw_room::shared::{
 };
 use yew::AttrValue;
 
-use super::Page;
+use super::{Page, Session};
 use crate::hooks::handle::Access;
 use crate::hooks::key::RoomKey;
 use crate::hooks::listeners::Listeners;
@@ -80,6 +80,11 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Pag
 
     fn can_revert(&self, direction: Direction) -> bool {
         self.engine.borrow().session().can_revert(direction)
+    }
+
+    fn clear_history(&self) {
+        assert!(!self.is_editing.get(), "an edit of a room can't clear the history of that room");
+        self.act(Session::clear_history);
     }
 
     fn backup(&self) -> Vec<u8> {

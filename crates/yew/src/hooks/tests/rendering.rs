@@ -50,6 +50,34 @@ async fn a_component_renders_once_a_frame_and_only_if_its_value_has_changed() {
     page.unmount().await;
 }
 
+#[component]
+fn CanUndo() -> Html {
+    let room = use_room::<Shopping>();
+    let can_undo = use_selector(move |_: &Shopping| room.can_undo());
+    html! { can_undo.to_string() }
+}
+
+#[wasm_bindgen_test]
+async fn a_restore_is_no_step_once_the_history_is_cleared_and_a_selector_sees_that() {
+    let page = Mounted::<Shopping>::new(|probe, _| {
+        html! { <Room<Shopping> application="list" room_key={RoomKey::strong()}>{ probe }<CanUndo /></Room<Shopping>> }
+    })
+    .await;
+    let room = page.room();
+    page.add("tea");
+    let backup = room.backup();
+    page.add("jam");
+    room.restore(&backup).unwrap();
+    assert_eq!(page.text().await, "true");
+
+    room.clear_history();
+
+    assert_eq!(page.text().await, "false");
+    assert_eq!(room.undo(), Ok(false));
+    assert_eq!(page.texts(), ["tea"]);
+    page.unmount().await;
+}
+
 #[wasm_bindgen_test]
 async fn a_status_that_the_provider_meets_between_two_frames_does_not_stay() {
     let key = RoomKey::strong();
