@@ -367,6 +367,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             self.loading.record_hosts_state();
         }
 
+        let has_server = room.has_server();
         let (view, out) = room.split();
         if self.is_unsaved {
             self.is_unsaved = false;
@@ -387,7 +388,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         }
         self.presence.flush(&view, out);
 
-        self.keeping.advance(view.now, stamp, &self.value, out);
+        self.keeping.advance(view.now, has_server, stamp, &self.value, out);
     }
 }
 

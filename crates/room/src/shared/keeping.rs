@@ -25,7 +25,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use seesaw_proof::key::Secret;
-use seesaw_protocol::kept::{Request, Response};
+use seesaw_protocol::kept::{Refusal, Request, Response};
 use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::Source;
@@ -93,7 +93,7 @@ pub struct StoreRequest {
 }
 
 /// The clients of a room's stores, and their requests that wait for the shell.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Keeping<D> {
     /// The device comes before the server. Empty if the room is not kept.
     clients: Vec<(Store, StoreClient<D>)>,
@@ -104,6 +104,11 @@ pub(super) struct Keeping<D> {
     is_device_behind: bool,
     /// Whether the last request to the server got no response.
     is_server_unreachable: bool,
+    /// Whether the page has been connected to the server ever since its last request there began. If not, a refusal may
+    /// come from a proxy whose server is restarting.
+    has_had_server: bool,
+    /// Whether the server itself has refused a request for a lasting reason.
+    has_server_refused: bool,
 }
 
 impl<D: State> Keeping<D> {
@@ -116,13 +121,7 @@ impl<D: State> Keeping<D> {
                 [device, (Store::Server, StoreClient::new(Some(key), seed, now))].into()
             }
         };
-        Self {
-            clients,
-            requests: VecDeque::new(),
-            last_removal: None,
-            is_device_behind: false,
-            is_server_unreachable: false,
-        }
+        Self { clients, ..Self::default() }
     }
 
     /// Which store has confirmed the whole state. The server takes precedence, because it is last in `clients`.
@@ -136,28 +135,18 @@ impl<D: State> Keeping<D> {
 
     /// Whether the first request to `store` has yet to succeed or fail. `false` if the room does not use that store.
     pub(super) fn awaits_first_response(&self, store: Store) -> bool {
-        self.clients
-            .iter()
-            .any(|(other, client)| *other == store && client.best_outcome == Outcome::Pending)
+        self.best_outcome(store) == Some(Outcome::Pending)
     }
 
-    /// Whether every store has responded at least once, with its pieces or with a lasting refusal.
-    pub(super) fn have_all_answered(&self) -> bool {
-        self.clients.iter().all(|(_, client)| client.best_outcome >= Outcome::Answered)
-    }
-
-    /// As [`have_all_answered`](Self::have_all_answered), for one store. `true` if the room does not use that store.
+    /// Whether `store` has responded with its pieces or with a lasting refusal. `true` if the room does not use it.
     pub(super) fn has_answered(&self, store: Store) -> bool {
-        self.clients
-            .iter()
-            .all(|(other, client)| *other != store || client.best_outcome >= Outcome::Answered)
+        let has_refused = store == Store::Server && self.has_server_refused;
+        has_refused || self.best_outcome(store).is_none_or(|outcome| outcome == Outcome::Read)
     }
 
     /// Whether the page has read the pieces of `store`. `false` if the room does not use that store.
     pub(super) fn has_read(&self, store: Store) -> bool {
-        self.clients
-            .iter()
-            .any(|(other, client)| *other == store && client.best_outcome == Outcome::Read)
+        self.best_outcome(store) == Some(Outcome::Read)
     }
 
     /// Whether the device's store can be relied on to hold the state, so that the saved session can omit the state.
@@ -196,13 +185,18 @@ impl<D: State> Keeping<D> {
     pub(super) fn advance<V: Value<Delta = D>>(
         &mut self,
         now: Instant,
+        has_server: bool,
         timestamp: RoomTime,
         value: &V,
         out: &mut Outbox,
     ) {
+        self.has_had_server &= has_server;
         for (store, client) in &mut self.clients {
             match client.advance(now, timestamp, value) {
                 Next::Send(request) => {
+                    if *store == Store::Server {
+                        self.has_had_server = has_server;
+                    }
                     self.requests.push_back(StoreRequest {
                         store: *store,
                         request,
@@ -249,6 +243,9 @@ impl<D: State> Keeping<D> {
         let has_failed = response.is_none();
         if store == Store::Server {
             self.log_server_reachability(has_failed);
+            let refusal = response.as_ref().and_then(|response| response.refusal);
+            let is_lasting = !matches!(refusal, None | Some(Refusal::Busy | Refusal::Failed));
+            self.has_server_refused |= is_lasting && self.has_had_server;
         }
         let Some(client) = self.client(store) else { return StoreUpdate::default() };
         let update = client.receive::<V>(now, response);
@@ -298,6 +295,10 @@ impl<D: State> Keeping<D> {
         if let Some(client) = self.client(store) {
             client.mark_unreadable();
         }
+    }
+
+    fn best_outcome(&self, store: Store) -> Option<Outcome> {
+        self.clients.iter().find(|(other, _)| *other == store).map(|(_, it)| it.best_outcome)
     }
 
     fn client(&mut self, store: Store) -> Option<&mut StoreClient<D>> {

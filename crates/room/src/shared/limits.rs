@@ -140,6 +140,16 @@ pub(super) const SMALL_STATE_BYTES: usize = 8_000;
 /// How long the purge of a larger state waits, so that it delays neither the change nor the opening of the room.
 pub(super) const PURGE_DELAY: Duration = Duration::from_secs(2);
 
+/// How long after a friend's write a page looks for outdated pieces. That scans all pieces, so it must be rare.
+pub(super) const WATCH_DELAY: Duration = Duration::from_secs(10);
+
+/// If none of those pieces leaves the store for this long, the page takes their purge over. A friend who keeps to the
+/// server's rate purges a piece every 16 seconds.
+pub(super) const PATIENCE: Duration = Duration::from_secs(60);
+
+/// Each page waits for a random part of this too. It is far longer than a request, so two pages rarely begin together.
+pub(super) const PATIENCE_SPREAD: Duration = Duration::from_secs(30);
+
 /// How far purges may run ahead of [their rate](Pacing::purge_time_per_byte).
 pub(super) const PURGE_CREDIT: Duration = Duration::from_secs(60);
 

@@ -14,7 +14,7 @@ use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::directory::Directory;
 use super::error::{Error, ErrorQueue};
-use super::keeping::{Keep, Keeping};
+use super::keeping::{Keep, Keeping, Store};
 use super::loading::Loading;
 use super::people::People;
 use super::presence::Presence;
@@ -168,9 +168,11 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     #[must_use]
     pub fn origin(&self) -> Origin {
         let Shared { origin, keeping, .. } = self.application();
+        let have_all_answered =
+            keeping.has_answered(Store::Device) && keeping.has_answered(Store::Server);
         match origin {
             // This page hosts, and neither a peer nor a store has supplied a state.
-            Origin::Searching if self.room().role().is_host() && keeping.have_all_answered() => {
+            Origin::Searching if self.room().role().is_host() && have_all_answered => {
                 Origin::Missing
             }
             origin => *origin,

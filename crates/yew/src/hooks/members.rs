@@ -105,7 +105,8 @@ pub(super) struct Loaded(pub(super) bool);
 ///
 /// A page has loaded when all of this has happened:
 ///
-/// - Each store of the room has been read, or has refused for a lasting reason.
+/// - Each store of the room has been read, or has refused for a lasting reason. The server's refusal counts only if the
+///   page was connected to the server throughout the request, because a proxy also refuses while the server restarts.
 /// - If the server does not keep the room, the page has its host's state, or is the host.
 /// - The request for the server's time has ended.
 ///

@@ -5,6 +5,7 @@
 //! a store that has lost its data.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use seesaw_proof::key::Secret;
 use seesaw_protocol::kept::{PIECES, Piece, PieceId, Refusal, Request, Response};
@@ -13,11 +14,11 @@ use seesaw_protocol::time::{Instant, RoomTime};
 use super::closing;
 use super::index::{Flaw, Merged, PieceIndex};
 use super::piece::{self, PieceCipher};
-use super::plan::{self, Facts, Step, Write};
+use super::plan::{self, Facts, Step, Timing, Write};
 use super::schedule::{Schedule, Space, View};
 use super::unsent::{Unsent, join};
 use crate::shared::error::Error;
-use crate::shared::limits::{DEVICE_PACING, IDLE_INTERVAL, PURGE_DELAY, SERVER_PACING};
+use crate::shared::limits::{DEVICE_PACING, SERVER_PACING};
 use crate::shared::value::{State, Value};
 
 #[derive(Debug)]
@@ -28,6 +29,7 @@ pub(super) struct StoreClient<D> {
     index: PieceIndex<D>,
     unsent: Unsent<D>,
     schedule: Schedule,
+    timing: Timing,
     in_flight: Option<InFlight<D>>,
     pub(super) best_outcome: Outcome,
     /// Whether nothing has happened since the last [flush](Self::flush). A page that closes is hidden first.
@@ -39,10 +41,8 @@ pub(super) struct StoreClient<D> {
 pub(super) enum Outcome {
     /// No request has finished yet.
     Pending,
-    /// The store was unreachable, or refused for a temporary reason.
+    /// The store was unreachable, or has refused.
     Failed,
-    /// The store has responded, possibly with a lasting refusal.
-    Answered,
     /// A request has succeeded, so the page has read the store's pieces.
     Read,
 }
@@ -102,6 +102,7 @@ impl<D: State> StoreClient<D> {
             index: PieceIndex::default(),
             unsent: Unsent::new(pacing.peer_timeout),
             schedule: Schedule::new(pacing, now),
+            timing: Timing::new(seed),
             in_flight: None,
             best_outcome: Outcome::Pending,
             is_flushed: false,
@@ -142,7 +143,8 @@ impl<D: State> StoreClient<D> {
         }
         let write = loop {
             match plan::next_step(&self.facts(value), now) {
-                Step::StopTidying => self.schedule.stop_tidying(),
+                Step::StopTidying => self.tidy_after(now, None),
+                Step::Watch(outdated) => self.timing.watch(now, outdated),
                 Step::WaitUntil(time) => {
                     self.schedule.record_wait();
                     return Next::WakeAt(time);
@@ -193,7 +195,15 @@ impl<D: State> StoreClient<D> {
     }
 
     const fn facts<'a, V: Value<Delta = D>>(&'a self, value: &'a V) -> Facts<'a, V> {
-        Facts { index: &self.index, unsent: &self.unsent, value, schedule: &self.schedule }
+        let Self { index, unsent, schedule, timing, .. } = self;
+        Facts { index, unsent, value, schedule, timing }
+    }
+
+    fn tidy_after(&mut self, now: Instant, delay: Option<Duration>) {
+        self.timing.tidy_after(now, delay);
+        if delay.is_none() {
+            self.schedule.record_end_of_tidying();
+        }
     }
 
     /// Makes the piece of a write, and returns it with the length of its plaintext.
@@ -224,11 +234,6 @@ impl<D: State> StoreClient<D> {
         let response = response.map(|response| self.screen(response, write.is_some()));
         let refusal = response.as_ref().and_then(|response| response.refusal);
         update.has_succeeded = response.is_some() && refusal.is_none();
-        let outcome = match (&response, refusal) {
-            (None, _) | (_, Some(Refusal::Busy | Refusal::Failed)) => Outcome::Failed,
-            (_, Some(_)) => Outcome::Answered,
-            (_, None) => Outcome::Read,
-        };
 
         let mut written = None;
         match write {
@@ -251,10 +256,11 @@ impl<D: State> StoreClient<D> {
             self.schedule.record_changes_stored();
         }
 
-        self.best_outcome = self.best_outcome.max(outcome);
         if update.has_succeeded {
+            self.best_outcome = Outcome::Read;
             self.schedule.record_success(written.is_some(), self.unsent.own().is_some());
         } else {
+            self.best_outcome = self.best_outcome.max(Outcome::Failed);
             self.schedule.record_failure(now);
         }
         update
@@ -291,10 +297,7 @@ impl<D: State> StoreClient<D> {
         if planned.has_changes {
             self.schedule.record_changes_stored();
         }
-        match planned.tidy_after {
-            Some(delay) => self.schedule.tidy_by(now + delay),
-            None => self.schedule.stop_tidying(),
-        }
+        self.tidy_after(now, planned.tidy_after);
         id
     }
 
@@ -306,27 +309,16 @@ impl<D: State> StoreClient<D> {
         refusal: Option<Refusal>,
     ) -> Option<Error> {
         let lacks_space = refusal.is_some_and(is_lack_of_space);
+        let has_changes = write.changes.is_some();
+        self.timing.after_failure(now, has_changes, lacks_space.then_some(self.schedule.space));
         if lacks_space {
             self.index.cancel_splits();
+            self.schedule.record_lack_of_space(has_changes);
         }
 
         if let Some(changes) = &write.changes {
             self.unsent.add_own(changes);
-            if lacks_space {
-                self.schedule.space = Space::Full;
-                self.schedule.tidy_by(now + PURGE_DELAY);
-            }
-            return refusal.map(Error::NotKept);
-        }
-
-        if lacks_space && self.schedule.space == Space::Enough {
-            self.schedule.space = Space::Short;
-            self.schedule.tidy_at = Some(now + PURGE_DELAY);
-        } else {
-            // The store may refuse only writes, and a successful read ends the backoff.
-            self.schedule.tidy_at = Some(now + IDLE_INTERVAL);
-        }
-        if lacks_space {
+        } else if lacks_space {
             // A lack of space for tidying holds back no change.
             return None;
         }
@@ -346,26 +338,8 @@ impl<D: State> StoreClient<D> {
             new.extend(self.open::<V>(piece, update));
         }
 
-        let mut has_new_work = new.iter().any(|piece| piece.is_own);
-        let written = self.index.pieces().find(|piece| Some(piece.id) == written);
-        if let Some(written) = written {
-            let id = written.id;
-            // Another page has done the same tidying. A random wait keeps the two from racing again.
-            let has_rival = new.iter().any(|piece| V::overlaps(&written.delta, &piece.delta));
-            if has_rival && !update.has_stored_changes {
-                self.schedule.tidy_at = Some(now + PURGE_DELAY * u32::from(1 + id[0] % 8));
-            }
-            // The writer of a removal may have finished its purge before this page stored the removed value. This page
-            // takes on only that one purge. If it took over the friend's piece, it would inherit her later purges too.
-            if new.iter().any(|piece| V::outdates(&piece.delta, &written.delta)) {
-                self.index.record_missed_removal(id);
-                has_new_work = true;
-            }
-        }
-        if has_new_work && self.schedule.tidy_at.is_none() {
-            self.schedule.tidy_by(now + PURGE_DELAY);
-        }
-
+        let written = written.map(|id| (id, update.has_stored_changes));
+        self.timing.after_response::<V>(now, &self.index, &new, &gone, written);
         if let Some(lost) = self.index.update::<V>(new, update.delta.as_ref(), &gone) {
             update.has_lost_data = true;
             self.unsent.add_own(&lost);

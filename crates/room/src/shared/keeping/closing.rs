@@ -29,7 +29,7 @@ pub(super) fn last_write<V: Value>(
     last_removal: Option<&V::Delta>,
 ) -> Option<Write<V::Delta>> {
     let friends = facts.unsent.friends();
-    let may_have_waste = own.is_some() || facts.schedule.tidy_at.is_some();
+    let may_have_waste = own.is_some() || facts.tidying_at().is_some();
     if !may_have_waste && friends.is_none() {
         return None;
     }

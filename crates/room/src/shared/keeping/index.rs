@@ -21,8 +21,6 @@ pub(super) struct Merged<D> {
     pub(super) is_own: bool,
     /// Whether this page has just written the piece, and has yet to split it.
     pub(super) awaits_split: bool,
-    /// Whether this page has written the piece without knowing of a friend's piece that removes one of its values.
-    pub(super) has_missed_removal: bool,
 }
 
 impl<D> Merged<D> {
@@ -32,15 +30,7 @@ impl<D> Merged<D> {
         bytes: usize,
         is_own: bool,
     ) -> Self {
-        Self {
-            id,
-            weight: V::weigh(&delta),
-            delta,
-            bytes,
-            is_own,
-            awaits_split: false,
-            has_missed_removal: false,
-        }
+        Self { id, weight: V::weigh(&delta), delta, bytes, is_own, awaits_split: false }
     }
 
     fn size(&self) -> usize {
@@ -121,12 +111,6 @@ impl<D: State> PieceIndex<D> {
         }
     }
 
-    pub(super) fn record_missed_removal(&mut self, id: PieceId) {
-        if let Some(piece) = self.merged.iter_mut().find(|piece| piece.id == id) {
-            piece.has_missed_removal = true;
-        }
-    }
-
     /// Removes these pieces, and returns those of them that were merged.
     fn remove(&mut self, ids: &[PieceId]) -> Vec<Merged<D>> {
         self.flawed.retain(|(id, _)| !ids.contains(id));
@@ -153,6 +137,10 @@ impl<D> PieceIndex<D> {
     /// The merged pieces, the oldest first.
     pub(super) fn pieces(&self) -> impl Iterator<Item = &Merged<D>> {
         self.merged.iter()
+    }
+
+    pub(super) fn get(&self, id: PieceId) -> Option<&Merged<D>> {
+        self.pieces().find(|piece| piece.id == id)
     }
 
     pub(super) fn largest_first(&self) -> Vec<&Merged<D>> {

@@ -1,4 +1,4 @@
-//! Decides what a page sends to a store next. This file changes nothing: the [client](super::client) carries it out.
+//! Decides what a page sends to a store next, and [when](Timing). The [client](super::client) carries that out.
 //!
 //! A store is a set of pieces, and a write adds one piece and deletes some. A page writes for two reasons:
 //!
@@ -24,6 +24,7 @@
 //! - **Each page does its own work**, so that its upload does not grow with the number of writers. It stores its own
 //!   changes, purges what it has removed, and joins its own pieces. The pieces that it found when it opened the store
 //!   count as its own, because their writers may be gone.
+//! - **A purge that a friend has left undone is [taken over](Timing)**, by one page at a time.
 //! - **Purges keep to a rate**, unless the store is running out of space.
 
 use alloc::borrow::Cow;
@@ -31,6 +32,8 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use delta_crdt::Lattice;
+use seesaw_proof::hash::{Purpose, hash};
+use seesaw_proof::key::Secret;
 use seesaw_protocol::kept::PieceId;
 use seesaw_protocol::time::Instant;
 
@@ -39,7 +42,8 @@ use super::new_piece::NewPiece;
 use super::schedule::{Schedule, Space, View};
 use super::unsent::Unsent;
 use crate::shared::limits::{
-    LOOSE_PIECES, MERGED_BYTES, PURGE_DELAY, SMALL_PIECE_BYTES, SMALL_STATE_BYTES, TAKE_OVER_BYTES,
+    IDLE_INTERVAL, LOOSE_PIECES, MERGED_BYTES, PATIENCE, PATIENCE_SPREAD, PURGE_DELAY,
+    SMALL_PIECE_BYTES, SMALL_STATE_BYTES, TAKE_OVER_BYTES, WATCH_DELAY,
 };
 use crate::shared::value::Value;
 
@@ -53,6 +57,7 @@ pub(super) struct Facts<'a, V: Value> {
     pub(super) value: &'a V,
     /// What the earlier requests have shown, and when the next ones are allowed.
     pub(super) schedule: &'a Schedule,
+    pub(super) timing: &'a Timing,
 }
 
 /// What the client does next.
@@ -64,6 +69,8 @@ pub(super) enum Step<D> {
     /// Nothing is left to tidy. Finding that out scans every piece in memory, so the page does not look again until it
     /// has a new reason, such as its next write.
     StopTidying,
+    /// [Watches](Timing::watch) these outdated pieces.
+    Watch(Vec<PieceId>),
 }
 
 /// A piece to add, and the pieces to delete with it.
@@ -82,17 +89,21 @@ pub(super) struct Write<D> {
 /// Returns the first of these steps that applies:
 ///
 /// 1. Read, if the page does not know what the store has.
-/// 2. Tidy, if that is due and has its turn. If there is nothing to tidy, stop tidying.
-/// 3. Store the page's own changes.
-/// 4. Read or wait. A read shows whether friends have stored their changes, and lets the page tidy afterwards.
+/// 2. Watch the outdated pieces, if that is due.
+/// 3. Tidy, if that is due and has its turn. If there is nothing to tidy, stop tidying.
+/// 4. Store the page's own changes.
+/// 5. Read or wait. A read shows whether friends have stored their changes, and lets the page tidy afterwards.
 pub(super) fn next_step<V: Value>(facts: &Facts<'_, V>, now: Instant) -> Step<V::Delta> {
-    let Facts { index, unsent, schedule, .. } = facts;
-    let read_at = |time: Instant| {
+    let Facts { index, unsent, schedule, timing, .. } = facts;
+    let read_at = |time: Instant, wake_at: Option<Instant>| {
         let time = time.max(schedule.not_before);
-        if time <= now { Step::Read } else { Step::WaitUntil(time) }
+        if time <= now { Step::Read } else { Step::WaitUntil(time.min(wake_at.unwrap_or(time))) }
     };
     if schedule.view == View::Unknown {
-        return read_at(now);
+        return read_at(now, None);
+    }
+    if timing.watch_at.is_some_and(|at| at <= now) {
+        return Step::Watch(facts.outdated(index.stored()).map(|piece| piece.id).collect());
     }
 
     // A failed request leaves the view unknown, so no backoff is running here. What remains is the minimum interval
@@ -120,7 +131,7 @@ pub(super) fn next_step<V: Value>(facts: &Facts<'_, V>, now: Instant) -> Step<V:
     }
     // Friends' changes are due when they have waited so long that this page checks whether the store has them.
     let reasons = [unsent.due(), tidying_at].into_iter().flatten();
-    read_at(reasons.fold(schedule.read_at, Instant::min))
+    read_at(reasons.fold(schedule.read_at, Instant::min), timing.watch_at)
 }
 
 /// Storing changes.
@@ -186,8 +197,8 @@ impl<V: Value> Facts<'_, V> {
 /// Tidying.
 impl<V: Value> Facts<'_, V> {
     /// When the page tidies next, if it has a reason to.
-    fn tidying_at(&self) -> Option<Instant> {
-        let wanted_at = self.schedule.tidy_at?;
+    pub(super) fn tidying_at(&self) -> Option<Instant> {
+        let wanted_at = self.timing.tidy_at?;
         // The rate of purges yields if the store has refused a write, or is close to the limits of a room.
         let is_urgent = self.schedule.space != Space::Enough || self.index.is_crowded();
         if is_urgent || self.index.awaiting_split().is_some() {
@@ -332,7 +343,7 @@ impl<'a, V: Value> Facts<'a, V> {
     }
 
     /// Keeps the `outdated` pieces that this page must purge: those that hold a value whose removal is recorded in one
-    /// of its own pieces, and those that it has written without knowing of a removal.
+    /// of its own pieces, and those that it has [taken on](Timing::must_purge).
     pub(super) fn keep_own_work(&self, outdated: &mut Vec<&Merged<V::Delta>>) {
         if outdated.is_empty() || self.index.is_all_own() {
             return;
@@ -343,8 +354,9 @@ impl<'a, V: Value> Facts<'a, V> {
                 own_removals.merge(&removals);
             }
         }
-        outdated
-            .retain(|piece| piece.has_missed_removal || V::outdates(&own_removals, &piece.delta));
+        outdated.retain(|piece| {
+            self.timing.must_purge(piece.id) || V::outdates(&own_removals, &piece.delta)
+        });
     }
 
     /// The largest piece that shares values with other pieces, and then those pieces. Empty if nothing is repeated.
@@ -362,5 +374,108 @@ impl<'a, V: Value> Facts<'a, V> {
     fn overlapping(&self, piece: &Merged<V::Delta>) -> impl Iterator<Item = &'a Merged<V::Delta>> {
         let others = self.index.pieces().filter(|other| other.id != piece.id);
         others.filter(|other| V::overlaps(&piece.delta, &other.delta))
+    }
+}
+
+/// When a page tidies, and which purges of friends it takes over.
+///
+/// A page may close before it has purged what it has removed, so its friends *watch* the outdated pieces. If none of
+/// those leaves the store for a while, a friend purges them, until another page does. Pieces that become outdated later
+/// don't count. They come and go while somebody types, which would put the purge off for ever.
+#[derive(Debug, Default)]
+pub(super) struct Timing {
+    /// When the page wants to tidy, if it has a reason to.
+    tidy_at: Option<Instant>,
+    /// When the page next [looks at the outdated pieces](Self::watch).
+    watch_at: Option<Instant>,
+    watched: Vec<PieceId>,
+    has_taken_over: bool,
+    /// How long the watched pieces may stay. It differs between pages, so that one of them is first.
+    patience: Duration,
+    /// The pieces that this page has written without knowing of a friend's piece that removes one of their values.
+    late: Vec<PieceId>,
+}
+
+impl Timing {
+    pub(super) fn new(seed: &Secret) -> Self {
+        let [random, ..] = hash(Purpose::Nonce, &[b"patience", &seed.0]);
+        Self { patience: PATIENCE + PATIENCE_SPREAD * random.into() / 256, ..Self::default() }
+    }
+
+    /// Whether this page purges an outdated piece even if a friend has removed the value.
+    fn must_purge(&self, id: PieceId) -> bool {
+        self.late.contains(&id) || (self.has_taken_over && self.watched.contains(&id))
+    }
+
+    /// Takes the watched pieces over if they are still `outdated`. Otherwise watches those that are.
+    pub(super) fn watch(&mut self, now: Instant, outdated: Vec<PieceId>) {
+        self.has_taken_over = self.watched.iter().any(|id| outdated.contains(id));
+        if self.has_taken_over {
+            self.tidy_after(now, Some(Duration::ZERO));
+        } else {
+            self.watched = outdated;
+        }
+        self.watch_at = (!self.watched.is_empty()).then(|| now + self.patience);
+    }
+
+    /// Plans to tidy after this delay at the latest, or stops tidying.
+    pub(super) fn tidy_after(&mut self, now: Instant, delay: Option<Duration>) {
+        let at = delay.map(|delay| now + delay);
+        self.tidy_at = at.map(|at| self.tidy_at.map_or(at, |planned| planned.min(at)));
+    }
+
+    /// A write has failed. If the store has refused it for lack of space, `lack` is what was known of that space before.
+    pub(super) fn after_failure(&mut self, now: Instant, has_changes: bool, lack: Option<Space>) {
+        match (has_changes, lack) {
+            (true, Some(_)) => self.tidy_after(now, Some(PURGE_DELAY)),
+            (true, None) => {}
+            // The page has other ways to tidy a store without space.
+            (false, Some(Space::Enough)) => self.tidy_at = Some(now + PURGE_DELAY),
+            // The store may refuse only writes, and a successful read ends the backoff.
+            (false, _) => self.tidy_at = Some(now + IDLE_INTERVAL),
+        }
+    }
+
+    /// A response lists pieces that are `new` or `gone`, which the `index` does not know yet. `written` is the piece that
+    /// the request has added, and whether it has changes.
+    pub(super) fn after_response<V: Value>(
+        &mut self,
+        now: Instant,
+        index: &PieceIndex<V::Delta>,
+        new: &[Merged<V::Delta>],
+        gone: &[PieceId],
+        written: Option<(PieceId, bool)>,
+    ) {
+        let mut has_new_work = new.iter().any(|piece| piece.is_own);
+        // The index lacks the pieces that this page has replaced itself.
+        self.watched.retain(|id| index.get(*id).is_some());
+        self.late.retain(|id| index.get(*id).is_some());
+        let mut must_yield = self.watched.extract_if(.., |id| gone.contains(id)).count() > 0;
+        if let Some((id, has_changes)) = written
+            && let Some(written) = index.get(id)
+        {
+            // Another page has done the same tidying. A random wait keeps the two from racing again.
+            if !has_changes && new.iter().any(|piece| V::overlaps(&written.delta, &piece.delta)) {
+                self.tidy_at = Some(now + PURGE_DELAY * u32::from(1 + id[0] % 8));
+                must_yield |= self.has_taken_over;
+            }
+            // The writer of a removal may have finished its purge before this page stored the removed value. This page
+            // takes on only that one purge. If it took over the friend's piece, it would inherit her later purges too.
+            if new.iter().any(|piece| V::outdates(&piece.delta, &written.delta)) {
+                self.late.push(id);
+                has_new_work = true;
+            }
+        }
+        if has_new_work {
+            self.tidy_at.get_or_insert(now + PURGE_DELAY);
+        }
+
+        if must_yield {
+            self.has_taken_over = false;
+            let wait = if self.watched.is_empty() { WATCH_DELAY } else { self.patience };
+            self.watch_at = Some(now + wait);
+        } else if new.iter().any(|piece| !piece.is_own) {
+            self.watch_at.get_or_insert(now + WATCH_DELAY);
+        }
     }
 }

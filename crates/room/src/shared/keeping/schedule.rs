@@ -19,8 +19,6 @@ pub(super) struct Schedule {
     pub(super) not_before: Instant,
     /// The wait after the next failure.
     backoff: Duration,
-    /// When the page wants to tidy. Only a page that has written to the store, or has just opened it, wants to.
-    pub(super) tidy_at: Option<Instant>,
     /// When all purges so far would have ended, had they run at the allowed rate.
     purges_paid_until: Instant,
     /// Whether the last write had changes, rather than only tidying.
@@ -57,7 +55,6 @@ impl Schedule {
             read_at: now,
             not_before: now,
             backoff: INITIAL_BACKOFF,
-            tidy_at: None,
             purges_paid_until: now,
             has_last_written_changes: false,
         }
@@ -76,13 +73,7 @@ impl Schedule {
         self.backoff = self.pacing.min_write_interval;
     }
 
-    /// Plans to tidy at this time, unless that is planned for an earlier one.
-    pub(super) fn tidy_by(&mut self, at: Instant) {
-        self.tidy_at = Some(self.tidy_at.map_or(at, |planned| planned.min(at)));
-    }
-
-    pub(super) fn stop_tidying(&mut self) {
-        self.tidy_at = None;
+    pub(super) fn record_end_of_tidying(&mut self) {
         if self.space == Space::Short {
             self.space = Space::Enough;
         }
@@ -128,6 +119,11 @@ impl Schedule {
         self.view = View::Unknown;
         self.not_before = now + self.backoff;
         self.backoff = IDLE_INTERVAL.min(self.backoff * 2);
+    }
+
+    /// Records that the store has no space for a write, which had changes or only tidied.
+    pub(super) fn record_lack_of_space(&mut self, has_changes: bool) {
+        self.space = self.space.max(if has_changes { Space::Full } else { Space::Short });
     }
 
     /// Records that the store no longer lacks the changes that it has refused.

@@ -145,7 +145,8 @@ impl Crowd {
             audit: Audit::default(),
             members: Vec::new(),
             host: Tree::default(),
-            page_count: 0,
+            // The number of a page decides its random waits.
+            page_count: u8::try_from(seed * 7 % 150).unwrap(),
         }
     }
 

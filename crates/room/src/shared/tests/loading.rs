@@ -19,6 +19,17 @@ impl Script {
         self
     }
 
+    /// Closes the page's socket, or lets it open again.
+    fn set_server(&mut self, has_server: bool) {
+        if has_server {
+            self.input(Input::Resumed);
+            self.pass(5 * SECOND);
+        } else if let Some(socket) = self.room().connections.own_socket() {
+            self.session.handle_input(self.now, Input::SocketClosed { socket });
+        }
+        assert_eq!(self.room().has_server(), has_server);
+    }
+
     /// Lets each store give the same response for ten seconds.
     fn respond(&mut self, device: Option<&Response>, server: Option<&Response>) {
         for _ in 0..10 {
@@ -134,4 +145,25 @@ fn a_page_that_is_offline_has_not_loaded_and_yet_shows_and_edits_its_stored_room
     assert!(!today.session.has_loaded());
     assert_eq!(today.session.kept(), Kept::OnDevice);
     assert_eq!(today.words(), ["tea", "jam"]);
+}
+
+/// A proxy answers 404 while its server restarts, as a site without kept rooms always does.
+#[test]
+fn a_refusal_counts_only_if_the_page_had_the_server_from_the_request_to_the_answer() {
+    for has_server in [[false, false], [false, true], [true, false], [true, true]] {
+        let mut script = Script::host(1);
+        script.session.handle_end_of_time_request();
+        script.set_server(has_server[0]);
+        let mut script = script.with_stores();
+        while script.session.poll_request().is_some() {}
+        script.session.handle_response(script.now, Store::Device, Some(Response::default()));
+
+        script.set_server(has_server[1]);
+        script.session.handle_response(script.now, Store::Server, Some(refusal(Refusal::Off)));
+        assert_eq!(script.session.has_loaded(), has_server == [true, true], "{has_server:?}");
+
+        script.set_server(true);
+        script.respond(Some(&Response::default()), Some(&refusal(Refusal::Off)));
+        assert!(script.session.has_loaded(), "a site without kept rooms loads");
+    }
 }

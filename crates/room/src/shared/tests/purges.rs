@@ -111,7 +111,7 @@ fn the_next_visitor_purges_what_a_closed_page_has_left() {
 }
 
 #[test]
-fn a_page_that_only_watches_leaves_the_purge_to_the_page_that_removes() {
+fn a_page_that_only_watches_leaves_the_purge_for_a_minute_to_the_page_that_removes() {
     let server = &mut MemoryStore::default();
     let mut ana = large_room(server);
     let mut ben = Tab::new(2, server);
@@ -119,10 +119,13 @@ fn a_page_that_only_watches_leaves_the_purge_to_the_page_that_removes() {
     ana.pass(Duration::ZERO, server);
     let written = server.written;
 
-    ben.pass(3 * IDLE_INTERVAL, server);
-
+    // Ben learns of the removal at his next read.
+    ben.pass(2 * IDLE_INTERVAL, server);
     assert_eq!(ben.words().len(), 1);
     assert_eq!(server.written, written);
+
+    ben.pass(IDLE_INTERVAL, server);
+    assert!(!has_secret(server, LARGE_BYTES));
 }
 
 #[test]

@@ -18,6 +18,9 @@ use crate::shared::limits::{IDLE_INTERVAL, PURGE_DELAY, SMALL_PIECE_BYTES};
 const PURGE_BURST: usize = 60_000;
 const PURGE_RATE: usize = 1_000;
 
+/// The manual's time within which a friend who is connected begins a purge that a page has left undone.
+const TAKE_OVER_TIME: Duration = Duration::from_secs(120);
+
 const CLOSING_BYTES: usize = 32_000;
 
 /// Makes a test of each rule, in which the seeds 1 to 20 have each number of writers from 1 to 20.
@@ -27,6 +30,8 @@ macro_rules! test_rules {
             what_was_saved_opens_whole_and_no_value_is_dropped_early_whatever_happens_to_the_pages,
             a_pages_traffic_follows_its_own_edits_however_many_friends_write,
             a_removal_is_purged_and_a_dead_friends_change_is_stored_while_friends_write,
+            a_purge_that_a_page_has_left_undone_is_taken_over_while_friends_write,
+            six_watchers_upload_at_most_twice_what_one_does_to_take_a_purge_over,
             purges_keep_the_manuals_rate_and_end,
             a_full_store_takes_removals_and_shrinks,
             a_page_that_closes_stores_its_last_edit_and_purges_its_last_removal
@@ -268,6 +273,59 @@ fn a_removal_is_purged_and_a_dead_friends_change_is_stored_while_friends_write(
 
     assert!(!server_has(&crowd.server, &removed));
     assert!(server_has(&crowd.server, "last words"));
+}
+
+/// The first page removes so many scattered rows, and closes or dies before it has purged them. Returns their texts.
+fn leave_purges_undone(crowd: &mut Crowd, rows: usize, is_killed: bool) -> Vec<String> {
+    let length = crowd.members[0].tab.words().len();
+    let removed = Vec::from_iter((0..rows).map(|it| remove(crowd, 0, length / rows * it + 10)));
+    crowd.pass(SECOND + SECOND / 2);
+    if !is_killed {
+        crowd.hide(0);
+    }
+    crowd.kill(0);
+    assert!(crowd.audit.has_removed_data());
+    removed
+}
+
+fn a_purge_that_a_page_has_left_undone_is_taken_over_while_friends_write(
+    seed: u64,
+    writers: usize,
+) {
+    let mut crowd = room(seed, 600, writers + 1);
+    crowd.edit(1, |words, _| _ = words.push("draft".into()));
+    crowd.pass(SECOND);
+    let draft = crowd.members[1].tab.session.value().ids().last().unwrap();
+    let is_killed = seed.is_multiple_of(2);
+    let removed = leave_purges_undone(&mut crowd, if is_killed { 1 } else { 3 }, is_killed);
+
+    // Each new text outdates a piece, which soon leaves the store.
+    for _ in 0..TAKE_OVER_TIME.as_secs() / 5 {
+        crowd.edit(0, |words, random| words[draft].set(random.text(700)));
+        let page = crowd.random.below(writers);
+        add(&mut crowd, page, 1, 700);
+        crowd.pass(5 * SECOND);
+    }
+
+    assert!(removed.iter().all(|text| !server_has(&crowd.server, text)));
+}
+
+/// The number of writers serves as that of the removed rows.
+fn six_watchers_upload_at_most_twice_what_one_does_to_take_a_purge_over(seed: u64, rows: usize) {
+    let [one, six] = [1, 6].map(|watchers| {
+        let mut crowd = room(seed, 600, watchers + 1);
+        leave_purges_undone(&mut crowd, rows, true);
+        let uploaded = |crowd: &Crowd| crowd.members.iter().map(|it| it.traffic.up).sum::<usize>();
+
+        crowd.pass(IDLE_INTERVAL);
+        assert_eq!(uploaded(&crowd), 0, "the remover may only be slow");
+        crowd.pass(6 * IDLE_INTERVAL);
+        assert!(!crowd.audit.has_removed_data());
+        uploaded(&crowd)
+    });
+
+    std::println!("one watcher uploads {one} bytes, and six upload {six}");
+    assert!(six <= 2 * one, "{six} and {one}");
 }
 
 fn purges_keep_the_manuals_rate_and_end(seed: u64, writers: usize) {
