@@ -42,10 +42,10 @@ pub(crate) const SHOPPING_LIST: Example = Example {
         "icon.svg",
         "manifest.webmanifest",
         "offline.js",
+        "src/correction.rs",
         "src/items.rs",
         "src/lists.rs",
         "src/row.rs",
-        "src/typing.rs",
     ],
 };
 

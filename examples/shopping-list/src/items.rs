@@ -1,66 +1,57 @@
 //! The list's rows, and the field for a new item.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
-use seesaw_yew::crdt::RowId;
+use gloo::timers::callback::Timeout;
+use gloo::utils::{body, document};
 use seesaw_yew::{Origin, use_origin, use_room, use_selector};
 use web_sys::wasm_bindgen::JsCast;
-use web_sys::{HtmlElement, HtmlInputElement};
+use web_sys::{DomRect, Element, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::row::Row;
 use crate::{Item, Shopping};
 
-/// The most removed rows that keep their places, on a page where nobody types for a long time.
-const MAX_GAPS: usize = 200;
+/// How long a person needs to notice that a row has moved. That is also longer than a double tap.
+const REACTION_MS: u32 = 600;
 
+/// This component renders whenever a row changes, so that its hooks see the rows before and after.
 #[component]
 pub(crate) fn Items() -> Html {
     use_steady_focus();
-    let component = use_force_update();
-    let ids = use_selector(|list: &Shopping| Vec::from_iter(list.items.ids()));
-    let shown = use_mut_ref(Vec::new);
-    let places = with_gaps(&ids, &shown.borrow());
-    shown.replace(places.clone());
+    use_tap_guard();
+    // On a slow device, their effects run late. Until then, no tap and no loss of the focus counts.
+    _ = body().set_attribute("data-rendering", "");
+    use_effect(|| _ = body().remove_attribute("data-rendering"));
 
+    let items = use_selector(|list: &Shopping| list.items.clone());
+    let component = use_force_update();
+    let on_resize = use_callback((), move |(), ()| component.force_update());
     let hint = match use_origin() {
         Origin::Searching => "Looking for the list…",
         Origin::Missing => "This list is not stored here, and nobody who has it is online.",
         _ => "Nothing to buy. Send this page's address to a friend, and fill the list together.",
     };
-    // The gaps close when the user types a new item, because no finger is on the list then.
-    let has_gaps = places.len() > ids.len();
-    let close_gaps = move |event: InputEvent| {
-        if has_gaps && event.target_unchecked_into::<HtmlElement>().id() == "new" {
-            shown.borrow_mut().clear();
-            component.force_update();
+    // A tap on a moved row lands on the list. It must not take the focus out of a correction.
+    let onmousedown = |event: MouseEvent| {
+        if event.target_unchecked_into::<HtmlElement>().tag_name() == "UL" {
+            event.prevent_default();
         }
     };
     html! {
-        <main oninput={close_gaps}>
+        <main tabindex="-1">
             <NewItem />
-            if !places.is_empty() {
-                <ul>
-                    for (place, id) in places.into_iter().enumerate() {
-                        <Row key={id.to_string()} {id} {place} />
+            if items.is_empty() {
+                <p class="hint">{ hint }</p>
+            } else {
+                <ul {onmousedown}>
+                    for (id, item) in &items {
+                        <Row key={id.to_string()} {id} item={item.clone()} on_resize={&on_resize} />
                     }
                 </ul>
             }
-            if ids.is_empty() { <p class="hint">{ hint }</p> }
         </main>
     }
-}
-
-/// The list's rows, and between them the `shown` rows that somebody has removed. Those keep their
-/// places as gaps, so that the next row does not slide under a finger.
-fn with_gaps(ids: &[RowId], shown: &[RowId]) -> Vec<RowId> {
-    let present = BTreeSet::from_iter(ids);
-    let gaps = shown.iter().enumerate().filter(|(_, id)| !present.contains(id));
-    let mut places = ids.to_vec();
-    for (place, &id) in gaps.take(MAX_GAPS) {
-        places.insert(place.min(places.len()), id);
-    }
-    places
 }
 
 #[component]
@@ -91,19 +82,50 @@ fn NewItem() -> Html {
     }
 }
 
+/// A tap on a row that has just moved on the screen was meant for another row. Such a row gets the
+/// attribute `data-moved`, for which the style sheet turns off fingers and mice, and nothing else.
+#[hook]
+fn use_tap_guard() {
+    let timers = use_mut_ref(BTreeMap::new);
+    let before = use_mut_ref(|| None);
+    before.borrow_mut().get_or_insert_with(places);
+    use_effect(move || {
+        let before = before.take().unwrap_or_default();
+        let after = places();
+        timers.borrow_mut().retain(|id, _| after.contains_key(id));
+        for (id, (row, new)) in after {
+            let has_stayed = before.get(&id).is_some_and(|(_, old)| {
+                (new.top() - old.top()).abs() <= 1.0 && (new.bottom() - old.bottom()).abs() <= 1.0
+            });
+            if !has_stayed {
+                _ = row.set_attribute("data-moved", "");
+                let unmark = move || _ = row.remove_attribute("data-moved");
+                timers.borrow_mut().insert(id, Timeout::new(REACTION_MS, unmark));
+            }
+        }
+    });
+}
+
+/// Each row with its place on the screen, by its id.
+fn places() -> BTreeMap<String, (Element, DomRect)> {
+    let rows = document().get_elements_by_tag_name("li");
+    let rows = (0..rows.length()).filter_map(|index| rows.item(index));
+    rows.map(|row| (row.id(), (row.clone(), row.get_bounding_client_rect()))).collect()
+}
+
 /// A row loses the keyboard's focus when it moves or goes. This returns the focus to that row, or
 /// else passes it to the next row, the previous row, or the field. If a row goes while the user is
-/// correcting it, its gap gets the focus, because a typed space would tick the next row.
+/// correcting it, the whole list gets the focus, because a typed space would tick the next row.
 #[hook]
 fn use_steady_focus() {
     let candidates = [
         "li :focus-visible",
-        "li:has(.correction:focus), .gap:focus",
+        "main:has(.correction:focus)",
         "li:has(:focus-visible) ~ li input",
-        "ul:has(:focus-visible) li:nth-last-child(2 of :not(.gap)) input",
+        "ul:has(:focus-visible) li:nth-last-child(2) input",
         "main:has(li :focus-visible) #new",
     ];
-    let candidates = candidates.map(|it| gloo::utils::document().query_selector(it).ok().flatten());
+    let candidates = candidates.map(|it| document().query_selector(it).ok().flatten());
     use_effect(move || {
         if let Some(element) = candidates.iter().flatten().find(|it| it.is_connected()) {
             _ = element.unchecked_ref::<HtmlElement>().focus();

@@ -6,7 +6,6 @@ use web_sys::{HtmlInputElement, Storage, window};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
-use crate::typing::{Typing, use_typing};
 use crate::{APPLICATION, Shopping};
 
 /// The most characters of a list's name, which then fits one line of a phone.
@@ -57,11 +56,24 @@ pub(crate) fn Lists() -> Html {
     }
 }
 
+/// Friends see the name as it is typed, and one undo takes back all that was typed at once.
 #[component]
 fn Title() -> Html {
+    let room = use_room::<Shopping>();
     let title = use_selector(|list: &Shopping| list.title.get().clone());
-    let Typing { draft, onfocus, oninput, onblur } = use_typing(|list, text| list.title.set(text));
-    let value = draft.unwrap_or(title);
+    // The field shows its own draft, or the letters of two people who type at once would be mixed.
+    let draft = use_state_eq(|| None);
+    let onblur = use_callback(draft.setter(), |_, draft| draft.set(None));
+    // An edit begins a step even if it changes nothing, and each amendment joins that step.
+    let onfocus = room.edit_callback(|_, _| ());
+    let oninput = use_callback(draft.setter(), move |event: InputEvent, draft| {
+        let text = event.target_unchecked_into::<HtmlInputElement>().value();
+        draft.set(Some(text.clone()));
+        if let Err(error) = room.amend(|list| list.title.set(text)) {
+            room.report(error);
+        }
+    });
+    let value = (*draft).clone().unwrap_or(title);
     let maxlength = MAX_NAME_CHARS.to_string();
     html! {
         <form onsubmit={|event: SubmitEvent| event.prevent_default()}>

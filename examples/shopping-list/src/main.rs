@@ -1,10 +1,10 @@
 //! A shopping list that is shared by everybody who opens the page's address. It works offline, and
 //! is still there tomorrow.
 
+mod correction;
 mod items;
 mod lists;
 mod row;
-mod typing;
 
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
@@ -30,7 +30,7 @@ struct Shopping {
     items: List<Item>,
 }
 
-#[derive(Shared)]
+#[derive(Shared, Clone, PartialEq)]
 struct Item {
     text: Register<String>,
     is_done: Register<bool>,

@@ -67,7 +67,9 @@ impl ShoppingList {
     /// Waits until the rows take taps, which they refuse for a moment after they have come to their places.
     pub async fn wait_for_steady_rows(&self) -> Result<()> {
         self.browser().script::<()>(NEXT_FRAME, Vec::new()).await?;
-        until_page(self, "!document.querySelector('li.arriving')").await
+        // The released page marks such rows with a class.
+        until_page(self, "!document.querySelector('[data-moved], [data-rendering], li.arriving')")
+            .await
     }
 
     /// Clicks the button "Up" or "Remove" in the row of an item.

@@ -37,7 +37,7 @@ impl Browser {
     /// Waits until pointers can press the buttons of a page or a sheet that has just appeared.
     pub async fn wait_until_awake(&self) -> Result<()> {
         let script = "return !document.documentElement.hasAttribute('data-asleep')
-            && !document.querySelector('.shield')
+            && !document.querySelector('.shield, [data-moved], [data-rendering]')
             && !document.getAnimations().some(it => it.animationName === 'wake')";
         until("the buttons to wake", async || {
             Ok(Poll::ready_if(self.script(script, Vec::new()).await?, "they sleep"))
