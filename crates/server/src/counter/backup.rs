@@ -71,7 +71,7 @@ pub(crate) struct StoreOption {
 /// What an import does with a [`Conflict`].
 #[derive(Args, Clone, Copy, Debug)]
 pub(crate) struct Choice {
-    /// Let a counter keep its value if you have set or retired it since the backup
+    /// Let a counter keep its value if you have set or retired it since the loss
     #[arg(long, conflicts_with = "add_counts")]
     keep_set_values: bool,
     /// Add the backup's counts to such a counter too; this is right after a table was imported again
@@ -116,7 +116,7 @@ pub(crate) enum BackupError {
     Partial(PathBuf, #[source] Box<UnusableStore>),
     /// An import has found this many conflicts, and has no [`Choice`].
     #[error(
-        "nothing is imported, because counters were set or retired since the backup ({0}, listed above); give \
+        "nothing is imported, because counters were set or retired since the loss ({0}, listed above); give \
          `--keep-set-values` if the values that you set include the backup's counts, or `--add-counts` if they don't; \
          adding is right after a table was imported again, because the table's other counters get the backup's counts \
          with either option"

@@ -71,7 +71,8 @@ enum Fault {
     NoBackup,
     #[error(
         "the store has not seen all that this earlier backup has, as after a loss or a rollback, so the backup stays; \
-         add the backup to the store with `rooms restore`, or move the backup aside"
+         add the backup to the store with `rooms restore`, or move the backup aside if it is the copy of a store that \
+         you have left"
     )]
     Unseen,
     #[error("a server has started with the file while it was read; run the command again")]

@@ -11,7 +11,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 #[derive(Debug, thiserror::Error)]
 #[error(
     "{} was deleted, moved or replaced while it was in use, so further changes would be lost; stop the server, put the \
-     right file there or restore a backup, and start the server again",
+     right file there or restore a backup, and start the server again; if only a counter's log is gone, a restart is \
+     enough",
     .0.display()
 )]
 pub(crate) struct Displaced(PathBuf);
