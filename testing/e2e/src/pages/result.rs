@@ -110,5 +110,7 @@ impl RoundResult<'_> {
 }
 
 fn total_points(row: &BTreeMap<String, String>) -> Result<Option<u64>> {
-    Ok(row.get("Total points").map(|points| points.parse()).transpose()?)
+    // The tests of an upgrade also read the pages of release 0.1.17, which call this column "Points".
+    let cell = row.get("Total points").or_else(|| row.get("Points"));
+    Ok(cell.map(|points| points.parse()).transpose()?)
 }
