@@ -81,9 +81,7 @@ impl RoundResult<'_> {
     /// By the Party rules: each player's share of the pot, and the points of the match so far unless they are secret.
     pub async fn shares(self) -> Result<Vec<(u64, Option<u64>)>> {
         let rows = table::rows(self.0, "Points").await?;
-        let read = rows
-            .iter()
-            .map(|row| Ok((table::number(row, "Share")?, total_points(row)?)));
+        let read = rows.iter().map(|row| Ok((table::number(row, "Share")?, total_points(row)?)));
         read.collect()
     }
 
