@@ -15,7 +15,6 @@ mod view;
 
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
-use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::{self, JoinCode};
 use seesaw_protocol::profile::Profile;
@@ -23,15 +22,16 @@ use seesaw_room::Opening;
 use yew::prelude::*;
 
 use self::content::Content;
-use self::newcomer::Newcomer;
+use self::newcomer::{Newcomer, Step};
 use self::second_part::SecondPart;
 use crate::browser::focus::PageFocus;
 use crate::browser::{address, random};
 use crate::components::Preference;
+use crate::game_page::Mode;
 use crate::input::shortcuts;
-use crate::storage::identity::{self, Identity};
-use crate::storage::{person, preferences, scores};
-use crate::view_model::{Page, Pasted, Route, Shortcut};
+use crate::storage::identity::Identity;
+use crate::storage::{former_players, person, preferences, scores, typed};
+use crate::view_model::{Choice, Page, Pasted, Route, Shortcut};
 
 pub use mount::mount;
 
@@ -46,8 +46,9 @@ const RETRY_STEP_MS: u32 = 500;
 const QUIET_ATTEMPTS: u32 = 5;
 
 enum Msg {
-    /// The address has changed, or the identity that this tab stores for the game in the address.
     AddressChanged,
+    /// This tab no longer has a player in the game that is shown.
+    IdentityLost,
     /// The game that is shown has put its new link into the address.
     LinkReplaced,
     /// The person goes to another address.
@@ -62,9 +63,9 @@ enum Msg {
     GameStarted(Profile),
     /// The person has changed their name or character.
     ProfileChosen(Profile),
-    /// The person has entered a link or a code: after a name (`true`), or in the name field (`false`).
+    /// The person has entered a link or a code: after a name (`true`), or without one (`false`).
     LinkEntered(Pasted, bool),
-    /// The person joins the game in the address with this profile, or knocks if the address has a code.
+    /// The person knocks with this profile at the code in the address.
     Named(Profile),
     /// The host has answered a knock with the link.
     Admitted(Invitation),
@@ -97,8 +98,6 @@ struct App {
     second_part: SecondPart,
     /// The profile that the forms start with.
     suggestion: Profile,
-    /// Whether the person has already given a name with which to knock at the code in the address.
-    is_named: bool,
     /// The code that the landing page offers for correction.
     code_to_correct: Option<EnteredCode>,
     /// Whether the statistics are open. They are shown in a game only.
@@ -118,20 +117,18 @@ impl Component for App {
     fn create(ctx: &Context<Self>) -> Self {
         let on_address = ctx.link().callback(|()| Msg::AddressChanged);
         let on_shortcut = ctx.link().callback(Msg::Shortcut);
-        let content = Content::of_page(false);
-        let delay_ms = if content == Content::Landing { PAINT_FIRST_MS } else { 0 };
+        let delay_ms = if address::route() == Route::Landing { PAINT_FIRST_MS } else { 0 };
         let suggestion = person::suggestion();
         scores::assign_old_scores(&suggestion.name);
         // Store the random colour, so that every form suggests the same character.
         person::remember(&suggestion);
-        Self {
-            content,
-            key: address::route().key(),
+        let mut app = Self {
+            content: Content::Landing,
+            key: String::new(),
             visit: 0,
-            newcomer: newcomer(ctx, content),
+            newcomer: None,
             second_part: SecondPart::Coming,
             suggestion,
-            is_named: false,
             code_to_correct: None,
             statistics: false,
             page_focus: PageFocus::default(),
@@ -142,13 +139,16 @@ impl Component for App {
                 move |shortcut| on_shortcut.emit(shortcut),
                 preferences::unlock_sounds,
             ),
-        }
+        };
+        app.arrive(ctx, None);
+        app
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         self.page_focus.before_drawing();
         match msg {
             Msg::AddressChanged => return self.follow_address(ctx),
+            Msg::IdentityLost => self.arrive(ctx, None),
             Msg::LinkReplaced => self.key = address::route().key(),
             Msg::Go(route) => return self.go(ctx, &route),
             Msg::SecondPart(SecondPart::Missing) => {
@@ -165,24 +165,29 @@ impl Component for App {
             Msg::LabMissing if self.content != Content::Lab => return false,
             Msg::LabMissing => self.content = Content::MissingLab,
             Msg::GameResumed(invitation) => {
+                typed::forget();
                 address::go(&Route::Game(invitation));
-                self.follow_address(ctx);
-                self.resume();
+                self.arrive(ctx, Some(Choice::WayBack));
             }
             Msg::GameStarted(profile) => return self.go(ctx, &create_game(profile)),
             Msg::ProfileChosen(profile) => self.choose_profile(profile),
             Msg::LinkEntered(link, is_named) => {
-                return address::follow(&link) && self.arrive(ctx, is_named);
+                if is_named {
+                    typed::keep(None, &self.suggestion);
+                } else {
+                    typed::forget();
+                }
+                return address::follow(&link) && self.follow_address(ctx);
             }
             Msg::Named(profile) => {
-                let Some(newcomer) = &self.newcomer else {
-                    person::remember(&profile);
-                    return self.arrive(ctx, true);
-                };
-                newcomer.join(profile);
-                return self.follow_address(ctx);
+                person::remember(&profile);
+                typed::keep(None, &profile);
+                self.arrive(ctx, None);
             }
-            Msg::Admitted(invitation) => self.enter_after_knock(ctx, invitation),
+            Msg::Admitted(invitation) => {
+                address::replace(invitation, address::is_display());
+                self.arrive(ctx, None);
+            }
             Msg::CorrectCode(entered) => {
                 self.go(ctx, &Route::Landing);
                 self.code_to_correct = Some(entered);
@@ -190,6 +195,7 @@ impl Component for App {
             Msg::Newcomer(msg) => {
                 let Some(newcomer) = &mut self.newcomer else { return false };
                 newcomer.update(msg);
+                self.follow_newcomer();
             }
             Msg::PreferenceChosen(preference) => self.choose(ctx, preference),
             Msg::ForgetScores => scores::Scores::of(&self.suggestion.name).forget(),
@@ -207,12 +213,16 @@ impl Component for App {
     }
 
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
+        let needs_second_part = self.needs_second_part();
+        let is_asking_person = matches!(self.step(), Some(Step::AskingPerson { .. }));
         let page = match (self.content, self.second_part) {
             (Content::Lab, _) => Page::Lab,
             (Content::Landing, _) => Page::Landing,
-            (Content::Join(_) | Content::Code(_), _) => Page::Join,
-            (content, SecondPart::Coming) if content.is_game() => Page::Connecting,
-            (content, SecondPart::Loaded(_)) if content.is_game() => {
+            (Content::Code(_), _) => Page::Join,
+            (Content::Join(_), _) if is_asking_person => Page::Join,
+            (Content::Join(_), _) if !needs_second_part => Page::Connecting,
+            (_, SecondPart::Coming) if needs_second_part => Page::Connecting,
+            (_, SecondPart::Loaded(_)) if needs_second_part => {
                 // The second part's pages have a focus of their own.
                 self.page_focus = PageFocus::default();
                 return;
@@ -232,75 +242,84 @@ impl App {
 
     /// Shows the content for the page's current address. Returns whether the content has changed.
     fn follow_address(&mut self, ctx: &Context<Self>) -> bool {
-        if address::route().key() != self.key {
+        let has_same_key = address::route().key() == self.key;
+        if !has_same_key {
             address::skip_played_practice();
         }
-        let content = Content::of_page(self.is_named);
-        self.is_named &= matches!(content, Content::Knock { .. });
-        if content.is_game() && matches!(self.second_part, SecondPart::Missing) {
+        let is_shown = match (Content::of_page(), self.content) {
+            (Content::Join(_), Content::Game(Mode::Player(_))) => true,
+            (wanted, shown) => wanted == shown,
+        };
+        if has_same_key && is_shown {
+            return false;
+        }
+        self.arrive(ctx, None);
+        true
+    }
+
+    /// Begins anew at the page's current address. Every way into a game comes through here.
+    fn arrive(&mut self, ctx: &Context<Self>, choice: Option<Choice>) {
+        if let Route::Code { code, is_display: false } = address::route()
+            && let Some(invitation) = former_players::invitation_with_code(code)
+        {
+            // The game is known, so the host can be told of the removal when she is asked.
+            address::replace(invitation, false);
+        }
+        self.content = Content::of_page();
+        self.newcomer = None;
+        if let Content::Join(invitation) = self.content {
+            if address::is_display() {
+                // This tab plays, so its address must be the players' invitation and not the display's.
+                address::replace(invitation, false);
+            }
+            let send = ctx.link().callback(Msg::Newcomer);
+            self.newcomer = Some(Newcomer::new(invitation.room, choice, send));
+        }
+        if !self.content.is_way_in() {
+            typed::forget();
+        }
+        self.key = address::route().key();
+        self.visit += 1;
+        self.code_to_correct = None;
+        // The player may have changed its name in the game.
+        self.suggestion = person::suggestion();
+        self.follow_newcomer();
+        self.prepare();
+
+        if self.needs_second_part() && matches!(self.second_part, SecondPart::Missing) {
             self.second_part = SecondPart::Coming;
             self.failures = 0;
             self._download = load_second_part(ctx, 0);
         }
-        let key = address::route().key();
-        let is_new = (self.content, &self.key) != (content, &key);
-        if is_new {
-            // The player may have changed its name in the game.
-            self.suggestion = person::suggestion();
-            self.newcomer = newcomer(ctx, content);
-            self.content = content;
-            self.key = key;
-            self.visit += 1;
-            self.code_to_correct = None;
-            self.prepare();
-        }
-        is_new
     }
 
-    /// Follows an address that the person has entered. If `is_named`, the join form is skipped, unless the person
-    /// may want to continue as the player of another tab.
-    fn arrive(&mut self, ctx: &Context<Self>, is_named: bool) -> bool {
-        self.is_named = is_named;
-        if is_named && let Some(invitation) = address::invitation() {
-            forget_unused_identity(invitation.room);
+    /// Shows the game once this tab has its player.
+    fn follow_newcomer(&mut self) {
+        if let (Content::Join(invitation), Some(Step::Entered)) = (self.content, self.step()) {
+            self.content = Content::Game(Mode::Player(invitation.room));
+            self.newcomer = None;
         }
-        if let Content::Join(game) = Content::of_page(is_named)
-            && is_named
-            && !newcomer::must_choose(game, &person::suggestion().name)
-        {
-            enter_game(game, &Identity::fresh(Opening::Join, person::suggestion()));
-        }
-        let has_changed = self.follow_address(ctx);
-        if is_named && let Some(newcomer) = &mut self.newcomer {
-            newcomer.give_profile(person::suggestion());
-        }
-        has_changed
     }
 
-    /// Enters the game whose host has answered a knock with `invitation`.
-    fn enter_after_knock(&mut self, ctx: &Context<Self>, invitation: Invitation) {
-        let game = invitation.room;
-        address::replace(invitation, address::is_display());
-        self.arrive(ctx, true);
-        // A host who types the code of their own lobby wants a second player.
-        if newcomer::host_of_lobby(game).is_none() {
-            self.resume();
-        }
+    fn step(&self) -> Option<&Step> {
+        self.newcomer.as_ref().map(Newcomer::step)
+    }
+
+    fn needs_second_part(&self) -> bool {
+        self.content.is_game() || matches!(self.step(), Some(Step::AskingHost(_)))
     }
 
     /// Remembers a choice in a form for the device, unless the choice is a second player's.
     fn choose_profile(&mut self, profile: Profile) {
         if let Some(newcomer) = self.newcomer.as_mut().filter(|it| it.second_player().is_some()) {
-            return newcomer.choose(profile.colour);
+            return newcomer.choose_second_character(&profile);
+        }
+        if self.content == Content::Landing && profile.name != self.suggestion.name {
+            // The name also counts if the person opens a link in the address bar next.
+            typed::keep(None, &profile);
         }
         person::remember(&profile);
         self.suggestion = profile;
-    }
-
-    fn resume(&mut self) {
-        if let Some(newcomer) = &mut self.newcomer {
-            newcomer.resume();
-        }
     }
 
     fn prepare(&self) {
@@ -331,30 +350,12 @@ fn load_second_part(ctx: &Context<App>, delay_ms: u32) -> Timeout {
     })
 }
 
-fn newcomer(ctx: &Context<App>, content: Content) -> Option<Newcomer> {
-    let Content::Join(game) = content else { return None };
-    let link = ctx.link();
-    Some(Newcomer::new(game, link.callback(Msg::Newcomer), link.callback(|()| Msg::AddressChanged)))
-}
-
 /// Creates a game with a new invitation, and enters it. Returns the route at which this tab shows the game.
 fn create_game(profile: Profile) -> Route {
     let invitation = join_code::draw_invitation(random::bits);
     let route = if profile.is_display() { Route::Display } else { Route::Game };
-    enter_game(invitation.room, &Identity::fresh(Opening::Create, profile));
+    person::remember(&profile);
+    typed::forget();
+    Identity::fresh(Opening::Create, profile).save(invitation.room);
     route(invitation)
-}
-
-/// Stores this tab's identity for a game. The game page loads it from there, as it does after a reload.
-fn enter_game(game: RoomId, identity: &Identity) {
-    person::remember(&identity.profile);
-    identity.save(game);
-}
-
-/// Forgets this tab's identity if it has never played. It is then left over from a knock, which may have had another
-/// name than the one that the person gives now.
-fn forget_unused_identity(game: RoomId) {
-    if Identity::load(game).is_some_and(|it| it.incarnation == 0) {
-        identity::forget(game);
-    }
 }

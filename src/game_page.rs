@@ -96,7 +96,7 @@ pub(crate) struct GamePageProps {
     pub(crate) statistics: bool,
     /// The player has left the game, or wants a new one.
     pub(crate) on_leave: Callback<()>,
-    /// This tab no longer has an identity in the game, so the person must be asked for a name.
+    /// This tab no longer has an identity in the game, so the app must decide again who enters.
     pub(crate) on_identity_lost: Callback<()>,
     /// The page has put a new link to the same game into its address.
     pub(crate) on_link_replaced: Callback<()>,
@@ -293,7 +293,7 @@ impl GamePage {
         if layer == Layer::Game
             && let Some(join_flow) = self.layers.get_mut(layer)
         {
-            join_flow.replace_removed_player();
+            join_flow.follow_ending();
         }
         if let Some(score) = self.layers.score_to_return_with() {
             let words = ctx.props().language.words();

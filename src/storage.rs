@@ -2,8 +2,8 @@
 //! reload. The device stores the person's name, colour and preferences, the scores of each name, the last game and
 //! its settings. `other_tabs` makes sure that only one tab at a time plays as a given player.
 
-pub(crate) mod admission;
 pub(crate) mod best_round;
+pub(crate) mod former_players;
 pub(crate) mod identity;
 pub(crate) mod last_game;
 pub(crate) mod match_settings;
@@ -14,5 +14,6 @@ pub(crate) mod scores;
 pub(crate) mod shared_notes;
 pub(crate) mod solo_result;
 mod suggested_name;
+pub(crate) mod typed;
 
 pub(crate) use seesaw_yew::shell::other_tabs;

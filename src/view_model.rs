@@ -29,6 +29,7 @@ pub(crate) use lobby::route::{
     DUEL_LINK, LAB_LINK, PRACTICE_LINK, Route, bots, challenge_fragment, display_link,
 };
 pub(crate) use lobby::typed_name::shortened_name;
+pub(crate) use lobby::who_enters::{Arrival, Choice, Decision, Player, Status, Typed, who_enters};
 pub(crate) use redundant_toasts::is_redundant;
 pub(crate) use results::awards::{Award, Deed, awards};
 pub(crate) use results::chart;

@@ -7,14 +7,15 @@ use seesaw_protocol::join_code::JoinCode;
 use crate::browser::{self, address};
 use crate::game_page::Mode;
 use crate::storage::identity::Identity;
+use crate::storage::typed;
 use crate::view_model::Route;
 
 /// The content of the window.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Content {
     Landing,
-    /// The form that asks for a new player's name before joining this game.
-    Join(RoomId),
+    /// The way into this game, until it is decided which player enters.
+    Join(Invitation),
     /// An online game, a practice or a duel.
     Game(Mode),
     /// The form that asks for a name before knocking with this code.
@@ -35,8 +36,8 @@ pub(super) enum Content {
 }
 
 impl Content {
-    /// The content at the page's present address. `is_named` says whether the person has just given its name.
-    pub(super) fn of_page(is_named: bool) -> Self {
+    /// The content at the page's present address. A player's game always begins with [`Self::Join`].
+    pub(super) fn of_page() -> Self {
         match address::route() {
             Route::Practice | Route::Duel | Route::Challenge(_) => Self::Game(Mode::Local),
             Route::Landing => Self::Landing,
@@ -45,22 +46,22 @@ impl Content {
             {
                 Self::NoServer
             }
-            Route::Game(Invitation { room: game, .. }) if Identity::load(game).is_none() => {
-                Self::Join(game)
-            }
-            Route::Game(Invitation { room: game, .. }) => Self::Game(Mode::Player(game)),
+            Route::Game(invitation) => Self::Join(invitation),
             // Some in-app browsers open the display link in the player's own tab. That tab must keep its player.
-            Route::Display(Invitation { room: game, .. }) if is_player(game) => {
-                Self::Game(Mode::Player(game))
-            }
+            Route::Display(invitation) if is_player(invitation.room) => Self::Join(invitation),
             Route::Display(Invitation { room: game, .. }) => Self::Game(Mode::Display(game)),
-            Route::Code { code, is_display } if is_display || is_named => {
+            Route::Code { code, is_display } if is_display || typed::kept(None).is_some() => {
                 Self::Knock { code, is_display }
             }
             Route::Code { code, .. } => Self::Code(code),
             Route::Lab(_) => Self::Lab,
             Route::Wrong => Self::WrongLink,
         }
+    }
+
+    /// Whether this leads to a game in which the person plays.
+    pub(super) const fn is_way_in(self) -> bool {
+        matches!(self, Self::Join(_) | Self::Knock { is_display: false, .. })
     }
 
     /// Whether the second part of the code draws this.

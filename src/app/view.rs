@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::content::Content;
 use super::home::Home;
 use super::lab_page::LabPage;
-use super::newcomer::{self, Newcomer, OtherTab};
+use super::newcomer::{self, Step};
 use super::own_players::{OwnPlayer, OwnPlayers, Tab};
 use super::second_part::{GameCode, SecondPart};
 use super::update_notice::UpdateNoticeProps;
@@ -18,9 +18,9 @@ use crate::components::{Device, NameForm, PreferencesProps, StartForm, TvChoiceP
 use crate::game_page::{GamePageProps, KnockPageProps, KnockTarget, Mode, WayBackProps};
 use crate::pages::{Connecting, FailurePage, Join};
 use crate::storage::scores::Scores;
-use crate::storage::{person, preferences};
+use crate::storage::{person, preferences, typed};
 use crate::text::{self, Keys, Language, Remedy};
-use crate::view_model::Route;
+use crate::view_model::{Choice, Route};
 
 impl App {
     pub(super) fn draw(&self, ctx: &Context<Self>) -> Html {
@@ -78,7 +78,8 @@ impl App {
             (Content::Landing, _) if browser::has_signalling() => self.landing(ctx),
             (Content::Landing, _) => self.landing_without_server(ctx),
             (Content::NoServer, _) => failure(text::no_server(words)),
-            (Content::Code(_) | Content::Join(_), _) => self.join(ctx),
+            (Content::Code(_), _) => self.name_for_code(ctx),
+            (Content::Join(_), _) if !self.needs_second_part() => self.join(ctx),
             (Content::WrongLink, _) => failure(text::wrong_link(words)),
             (Content::Lab, _) => {
                 html! { <LabPage on_missing={link.callback(|()| Msg::LabMissing)} /> }
@@ -87,7 +88,11 @@ impl App {
             (_, SecondPart::Missing) => failure(text::not_loaded(words)),
             (_, SecondPart::Coming) => html! { <Connecting status={words.loading_game()} /> },
             (Content::Knock { code, is_display }, SecondPart::Loaded(GameCode { knock, .. })) => {
-                let name = if is_display { Name::clean(words.tv()).ok() } else { None };
+                // The device's name may have changed in another tab, and the host's answer counts for the typed name.
+                let name = match typed::kept(None) {
+                    _ if is_display => Name::clean(words.tv()).ok(),
+                    typed => typed.map(|profile| profile.name),
+                };
                 let name = name.unwrap_or_else(|| self.suggestion.name.clone());
                 let profile = Profile::new(name, self.suggestion.colour);
                 let on_admitted = link.callback(Msg::Admitted);
@@ -104,13 +109,26 @@ impl App {
                     },
                 )
             }
+            (Content::Join(invitation), SecondPart::Loaded(GameCode { knock, .. })) => {
+                let Some(Step::AskingHost(profile)) = self.step() else { return Html::default() };
+                knock(
+                    self.visit.into(),
+                    KnockPageProps {
+                        target: KnockTarget::AfterRemoval(invitation),
+                        profile: profile.clone(),
+                        on_admitted: link.callback(|_| Msg::Newcomer(newcomer::Msg::DecideAgain)),
+                        on_other_code: on_leave.clone(),
+                        on_leave,
+                    },
+                )
+            }
             (Content::Game(mode), SecondPart::Loaded(GameCode { draw, .. })) => {
                 let props = GamePageProps {
                     mode,
                     language: text::current_language(),
                     statistics: self.statistics,
                     on_leave,
-                    on_identity_lost: link.callback(|()| Msg::AddressChanged),
+                    on_identity_lost: link.callback(|()| Msg::IdentityLost),
                     on_link_replaced: link.callback(|()| Msg::LinkReplaced),
                     on_start: link.callback(|profile| match browser::has_signalling() {
                         true => Msg::GameStarted(profile),
@@ -127,6 +145,7 @@ impl App {
         let words = text::current_language().words();
         let link = ctx.link();
         let on_join = link.callback(|link| Msg::LinkEntered(link, true));
+        let on_link = link.callback(|link| Msg::LinkEntered(link, false));
         let (players_code, displays_code) = match self.code_to_correct {
             Some(EnteredCode { code, is_for_display: false }) => (Some(code), None),
             Some(EnteredCode { code, is_for_display: true }) => (None, Some(code)),
@@ -134,8 +153,7 @@ impl App {
         };
         let form = html! {
             <StartForm suggestion={self.suggestion.clone()} on_change={link.callback(Msg::ProfileChosen)}
-                on_start={link.callback(Msg::GameStarted)} on_join={&on_join} code={players_code}
-                on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
+                on_start={link.callback(Msg::GameStarted)} {on_join} code={players_code} on_link={&on_link} />
         };
         let way_back = match self.second_part {
             SecondPart::Loaded(code) => (code.way_back)(WayBackProps {
@@ -150,7 +168,7 @@ impl App {
                 ..person::suggestion()
             })
         });
-        let tv_choice = TvChoiceProps { code: displays_code, on_screen, on_link: on_join };
+        let tv_choice = TvChoiceProps { code: displays_code, on_screen, on_link };
         let tv = self.second_part.sheet(words, |code| (code.tv_choice)(tv_choice));
         self.home(ctx, form, way_back, Some(tv))
     }
@@ -183,58 +201,74 @@ impl App {
         self.newcomer.as_ref()?.second_player()
     }
 
-    /// The form that asks for a name, before joining the game in the address or before a knock.
-    fn join(&self, ctx: &Context<Self>) -> Html {
+    /// The form that asks for a name before a knock.
+    fn name_for_code(&self, ctx: &Context<Self>) -> Html {
         let words = text::current_language().words();
         let link = ctx.link();
-        let other_tab = self.newcomer.as_ref().and_then(Newcomer::other_tab);
-        let hint = match other_tab {
-            Some(OtherTab::HandsOver) => {
-                return html! { <Connecting status={words.loading_game()} /> };
-            }
-            Some(OtherTab::HostsLobby) => Some(words.hosted_in_another_tab()),
-            Some(OtherTab::Plays) => Some(words.in_another_tab()),
-            Some(OtherTab::Silent) => Some(words.played_before()),
-            Some(OtherTab::Closed) => Some(words.other_tab_closed()),
-            None => None,
-        };
-        let (profile, label) = match self.second_player() {
-            Some(second) => (second, words.join_as_another()),
-            None => (&self.suggestion, words.join()),
-        };
-        let offers = self.newcomer.as_ref().map_or_else(Vec::new, |it| offers(ctx, it.players()));
-        if let Some(given) = self.newcomer.as_ref().and_then(Newcomer::given_profile) {
-            let profile = given.clone();
-            let onclick = link.callback(move |_| Msg::Named(profile.clone()));
-            return html! {
-                <Join title={words.join_the_game()} colour={given.colour} {hint} {offers}>
-                    <button class="primary" {onclick}>{ text::fill(words.join_as(), &[&text::isolated(&given.name)]) }</button>
-                </Join>
-            };
-        }
-        // A host who opens the link of their own lobby is trying the game alone. Anybody else mostly wants to go on.
-        let continues_by_default = matches!(other_tab, Some(OtherTab::Silent | OtherTab::Plays));
-        let returning =
-            self.newcomer.as_ref().and_then(|it| it.players().likeliest()?.profile.as_ref());
-        let colour = match returning {
-            Some(returning) if continues_by_default => returning.colour,
-            _ => profile.colour,
-        };
         html! {
-            <Join title={words.join_the_game()} {colour} {hint} {offers} {continues_by_default}>
-                <NameForm suggestion={profile.clone()} {label} is_secondary={continues_by_default}
+            <Join title={words.join_the_game()} colour={self.suggestion.colour}>
+                <NameForm suggestion={self.suggestion.clone()} label={words.join()}
                     on_submit={link.callback(Msg::Named)} on_change={link.callback(Msg::ProfileChosen)}
                     on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
             </Join>
         }
     }
+
+    /// The question whether the person continues as a player of this browser, or joins as a new player.
+    fn join(&self, ctx: &Context<Self>) -> Html {
+        let words = text::current_language().words();
+        let link = ctx.link();
+        let (Some(newcomer), Some(Step::AskingPerson { kept })) = (&self.newcomer, self.step())
+        else {
+            return html! { <Connecting status={words.loading_game()} /> };
+        };
+        let players = newcomer.players();
+        let likeliest = players.likeliest();
+        let hosts_lobby = players.host_of_lobby().is_some();
+        // A host who opens the link of their own lobby is trying the game alone. Anybody else mostly wants to go on.
+        let (hint, wants_to_continue) = match likeliest.map(|player| player.tab) {
+            None => (players.has_lost_player().then(|| words.other_tab_closed()), false),
+            Some(Tab::Closed | Tab::Silent) => (Some(words.played_before()), true),
+            Some(Tab::Open) if hosts_lobby => (Some(words.hosted_in_another_tab()), false),
+            Some(Tab::Open) => (Some(words.in_another_tab()), true),
+        };
+        // A person who has typed a name of no player mostly wants a new player.
+        let continues_by_default =
+            wants_to_continue && kept.as_ref().is_none_or(|it| players.may_have_name(&it.name));
+
+        let profile = kept.as_ref().or(newcomer.second_player()).unwrap_or(&self.suggestion);
+        let colour = match likeliest.and_then(|player| player.profile.as_ref()) {
+            Some(returning) if continues_by_default => returning.colour,
+            _ => profile.colour,
+        };
+        let label = if likeliest.is_some() { words.join_as_another() } else { words.join() };
+        html! {
+            <Join title={words.join_the_game()} {colour} {hint} offers={offers(ctx, players)} {continues_by_default}>
+                if kept.is_some() {
+                    <button class={(!continues_by_default).then_some("primary")}
+                        onclick={link.callback(|_| chosen(Choice::NewPlayer))}>
+                        { text::fill(words.join_as(), &[&text::isolated(&profile.name)]) }
+                    </button>
+                } else {
+                    <NameForm suggestion={profile.clone()} {label} is_secondary={continues_by_default}
+                        on_submit={link.callback(|it| Msg::Newcomer(newcomer::Msg::Named(it)))}
+                        on_change={link.callback(Msg::ProfileChosen)}
+                        on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
+                }
+            </Join>
+        }
+    }
+}
+
+const fn chosen(choice: Choice) -> Msg {
+    Msg::Newcomer(newcomer::Msg::Chosen(choice))
 }
 
 /// A label and an action for going on as each of this browser's players, beginning with the likeliest.
 fn offers(ctx: &Context<App>, players: &OwnPlayers) -> Vec<(String, Callback<MouseEvent>)> {
     let words = text::current_language().words();
     let Some(likeliest) = players.likeliest() else { return Vec::new() };
-    let offer = |OwnPlayer { token, profile, tab }: &OwnPlayer| {
+    let offer = |OwnPlayer { token, profile, tab, .. }: &OwnPlayer| {
         let label = match profile {
             Some(Profile { name, .. }) => {
                 // For a single player, the hint above the button says that another tab is open.
@@ -245,7 +279,7 @@ fn offers(ctx: &Context<App>, players: &OwnPlayers) -> Vec<(String, Callback<Mou
             None => words.continue_here().to_owned(),
         };
         let token = token.clone();
-        (label, ctx.link().callback(move |_| Msg::Newcomer(newcomer::Msg::Continue(token.clone()))))
+        (label, ctx.link().callback(move |_| chosen(Choice::Player(token.clone()))))
     };
     let others = players.all().iter().filter(|player| player.token != likeliest.token);
     [likeliest].into_iter().chain(others).map(offer).collect()

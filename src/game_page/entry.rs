@@ -7,7 +7,6 @@ use gloo::timers::callback::Timeout;
 use practice::{Ghost, Practice};
 use seesaw_proof::ideal;
 use seesaw_protocol::id::RoomId;
-use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::profile::{Colour, Participation, Profile};
 use seesaw_room::{Connection, Ending, Opening};
@@ -20,11 +19,10 @@ use crate::browser::keys::KeyPair;
 use crate::browser::{self, address, clock, random};
 use crate::driver::BackendChoice;
 use crate::report;
-use crate::storage::admission::{self, Admitted};
 use crate::storage::identity::{self, Identity};
 use crate::storage::other_tabs::{self, Probe};
 use crate::storage::scores::Scores;
-use crate::storage::{person, solo_result};
+use crate::storage::{person, solo_result, typed};
 use crate::text;
 use crate::view_model::{FinishedRound, GameMode, Page, Route, Seat};
 
@@ -37,8 +35,6 @@ pub(crate) enum Msg {
     TabChecked { game: RoomId, identity: Identity, in_use: bool },
     /// The player's key pair has been opened. `keys` is `None` if the key script could not be loaded.
     KeyOpened { game: RoomId, identity: Identity, keys: Option<KeyPair> },
-    /// The host has answered the knock of [`State::Knocking`] with yes.
-    Admitted,
     /// The person whose player was removed asks the host to be let in again.
     AskAfterRemoval,
     /// Another tab wants to continue as this tab's player.
@@ -59,13 +55,10 @@ pub(super) enum State {
     CheckingTab(
         #[expect(dead_code, reason = "the question is withdrawn when it is dropped")] Probe,
     ),
-    /// This tab has no identity in the game, and the page is about to ask its person for a name.
+    /// This tab has no identity in the game, and the app is about to decide again who enters.
     NoIdentity,
-    /// A player of this browser was removed from the game, so the host is asked about the new player.
-    Knocking {
-        invitation: Invitation,
-        profile: Profile,
-    },
+    /// The game has refused a new player, who is forgotten.
+    Refused(Ending),
     /// The browser looks for the player's key, or makes one.
     OpeningKey,
     /// The script that keeps the keys could not be loaded.
@@ -131,10 +124,6 @@ impl JoinFlow {
                 let playing = Playing::start(game, key, identity, backend, &callbacks.playing);
                 *state = State::Playing(playing);
             }
-            Msg::Admitted => {
-                let State::Knocking { invitation, .. } = state else { return };
-                *state = enter_as_player(invitation.room, callbacks);
-            }
             Msg::AskAfterRemoval => self.knock_after_removal(),
             Msg::PlayerRequested => {
                 log::info!("the player continues in another tab");
@@ -160,35 +149,48 @@ impl JoinFlow {
         }
     }
 
-    /// Starts again as a new player, if the person has just typed the game's code, and the player as whom the tab tried
-    /// to return turns out to be removed. A removal can't be undone.
-    pub(super) fn replace_removed_player(&mut self) {
-        let Some(snapshot) = self.snapshot() else { return };
+    /// Lets go of a player whom the game has just turned away.
+    pub(super) fn follow_ending(&mut self) {
+        let Some(playing) = self.playing().filter(|it| it.is_online_player()) else { return };
+        let Some(snapshot) = playing.shown().snapshot() else { return };
+        let Connection::Ended(ending) = snapshot.connection else { return };
         let game = snapshot.invitation.room;
-        if snapshot.connection != Connection::Ended(Ending::Removed)
-            || admission::kept(game).is_none()
-        {
-            return;
+        // A returning player may have been accepted in an earlier session, even if this session knows nothing of it.
+        let was_never_accepted = !playing.is_returning() && snapshot.player(snapshot.me).is_none();
+        match ending {
+            Ending::Closed | Ending::Full | Ending::Uninvited if was_never_accepted => {
+                // The name stays for another attempt.
+                if typed::kept(Some(game)).is_none() {
+                    typed::keep(Some(game), playing.profile());
+                }
+                // The session saves and parks itself when it is dropped, so it must be gone before the tab forgets it.
+                self.state = State::Refused(ending);
+                identity::unpark(game);
+                identity::forget(game);
+            }
+            // The typed name has led to a player who was removed while away.
+            Ending::Removed if playing.is_returning() && typed::kept(Some(game)).is_some() => {
+                self.start_over(game);
+            }
+            Ending::Removed => typed::forget(),
+            _ => {}
         }
-        self.replace_identity(game, person::suggestion());
-        self.state = enter_as_player(game, &self.callbacks);
     }
 
-    /// Asks the host to admit a new player with the name and the character of the removed one.
+    /// Starts over with the name and the character of the removed player, about which the host is then asked.
     fn knock_after_removal(&mut self) {
         let Some(playing) = self.playing() else { return };
         let Some(invitation) = address::invitation() else { return };
-        let profile = Profile::new(playing.profile().name.clone(), playing.profile().colour);
-        self.replace_identity(invitation.room, profile.clone());
-        self.state = State::Knocking { invitation, profile };
+        typed::keep(Some(invitation.room), playing.profile());
+        self.start_over(invitation.room);
     }
 
-    /// Ends the session, and stores a new identity in place of the session's.
-    fn replace_identity(&mut self, game: RoomId, profile: Profile) {
-        // The session saves itself when it is dropped, so it must be gone before the tab forgets it.
+    /// Ends the session of a removed player, and lets the app decide again who enters.
+    fn start_over(&mut self, game: RoomId) {
+        // As for a refused player, the session must be gone first.
         self.state = State::NoIdentity;
         identity::forget(game);
-        Identity::fresh(Opening::Join, profile).save(game);
+        self.callbacks.on_identity_lost.emit(());
     }
 
     /// The name under which this page's scores are stored; `None` in a duel, which stores none.
@@ -250,15 +252,13 @@ impl JoinFlow {
     /// The page that is shown.
     pub(super) fn page(&self) -> Page {
         match &self.state {
-            State::CheckingTab(_)
-            | State::NoIdentity
-            | State::Knocking { .. }
-            | State::OpeningKey => Page::Connecting,
+            State::CheckingTab(_) | State::NoIdentity | State::OpeningKey => Page::Connecting,
             State::Challenged(_) => Page::Join,
             State::Finished(_) => Page::Result,
-            State::KeyScriptFailed | State::UnreadableChallenge | State::MovedToOtherTab => {
-                Page::Failure
-            }
+            State::KeyScriptFailed
+            | State::Refused(_)
+            | State::UnreadableChallenge
+            | State::MovedToOtherTab => Page::Failure,
             State::Playing(playing) => playing.shown().page(),
         }
     }
@@ -271,24 +271,9 @@ impl JoinFlow {
     }
 }
 
-/// Enters a game with the identity that this tab stored, or has the person asked for a name if there is none. If
-/// another tab may be using the identity, asks the other tabs first.
+/// Enters a game with the identity that this tab stored. If another tab may be using it, asks the other tabs first.
 fn enter_as_player(game: RoomId, callbacks: &Callbacks) -> State {
-    // If this tab was the game's display before, the stored identity is the display's, which a player can't use.
-    let stored = Identity::load(game).filter(|identity| !identity.profile.is_display());
-    let Some(identity) = stored else { return discard_identity(game, callbacks) };
-    if let Route::Display(invitation) = address::route() {
-        // This tab plays, so its address must be the players' invitation and not the display's.
-        address::replace(invitation, false);
-    }
-
-    // An identity in incarnation 0 has not played yet.
-    let must_knock = identity.incarnation == 0
-        && identity::knows_of_removal(game)
-        && admission::kept(game) != Some(Admitted::ByHost);
-    if must_knock && let Some(invitation) = address::invitation() {
-        return State::Knocking { invitation, profile: identity.profile };
-    }
+    let Some(identity) = Identity::load(game) else { return discard_identity(game, callbacks) };
 
     // Another tab may be using this identity in two cases. First, this tab may be a duplicate: a page marks its
     // identity as held until it unloads, and a duplicate inherits the mark. Second, another tab may have taken over the
@@ -314,9 +299,10 @@ fn resume_identity(game: RoomId, identity: Identity, callbacks: &Callbacks) -> S
     }
 }
 
-/// Forgets this tab's identity in the game, so that the person can join as a new player.
+/// Forgets this tab's identity in the game, and the typed name that may have led to it. The person is then asked.
 fn discard_identity(game: RoomId, callbacks: &Callbacks) -> State {
     identity::forget(game);
+    typed::forget();
     callbacks.on_identity_lost.emit(());
     State::NoIdentity
 }

@@ -14,8 +14,7 @@ use crate::browser::focus::PageFocus;
 use crate::browser::{address, clock, online, random};
 use crate::driver::ReceptionDriver;
 use crate::pages::{Door, KnockingProps};
-use crate::storage::admission::{self, Admitted};
-use crate::storage::{identity, last_game};
+use crate::storage::{former_players, last_game, typed};
 use crate::text::{self, Failure, Remedy};
 use crate::view_model::Page;
 
@@ -81,11 +80,12 @@ impl Component for KnockPage {
         }
         log_answer(answer);
         if let Answer::Admitted(invitation) = answer {
-            let is_approved = self.knocker.side().remark() == Some(&Remark::ApprovedByHost);
-            let admitted = if is_approved { Admitted::ByHost } else { Admitted::Unasked };
+            // Only a host admits a knock after a removal.
+            let was_host_asked = matches!(ctx.props().target, KnockTarget::AfterRemoval(_))
+                || self.knocker.side().remark() == Some(&Remark::ApprovedByHost);
             // A display is no player, and its admission must not count for one.
-            if !address::is_display() {
-                admission::keep(invitation.room, admitted);
+            if was_host_asked && !address::is_display() {
+                typed::approve(invitation.room);
             }
             ctx.props().on_admitted.emit(invitation);
         }
@@ -157,8 +157,9 @@ fn knock(ctx: &Context<KnockPage>) -> ReceptionDriver<Knocker> {
             Knocker::new(clock::now(), code, name, last_game::recent(), random::secret())
         }
         KnockTarget::AfterRemoval(invitation) => {
-            log::info!("a player of this browser was removed: asking the host to admit a new one");
-            let removed = identity::removed_name(invitation.room).unwrap_or_else(|| name.clone());
+            log::info!("a player of this browser was removed: asking the host");
+            let removed =
+                former_players::removed_name(invitation.room).unwrap_or_else(|| name.clone());
             Knocker::after_removal(clock::now(), invitation, name, removed, random::secret())
         }
     };

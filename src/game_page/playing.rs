@@ -20,8 +20,10 @@ use crate::browser::address;
 use crate::driver::{self, BackendChoice, Driver};
 use crate::storage::identity::{self, Identity};
 use crate::storage::other_tabs::{self, TabResponder};
-use crate::storage::shared_notes::{FORMER_PLAYERS, REMOVED, SECOND_PLAYERS};
-use crate::storage::{admission, best_round, last_game, match_settings, person, preferences};
+use crate::storage::shared_notes::SECOND_PLAYERS;
+use crate::storage::{
+    best_round, former_players, last_game, match_settings, person, preferences, typed,
+};
 use crate::view_model::{self, FinishedRound, GameMode, GameView, Page, Score, Shown};
 
 pub(super) struct Callbacks {
@@ -69,10 +71,7 @@ impl Playing {
 
         let is_online_player = mode == GameMode::Online && !identity.profile.is_display();
         let other_tabs = if is_online_player {
-            if !identity::is_removed(&identity) {
-                // Clear the mark that this player was abandoned, since the player is in the game again.
-                FORMER_PLAYERS.set(&identity.token, None);
-            }
+            former_players::reinstate(&identity.token);
             let on_request = callbacks.on_player_requested.clone();
             let responder =
                 TabResponder::of(game, identity.token.clone(), move || on_request.emit(()));
@@ -114,6 +113,11 @@ impl Playing {
         &self.identity.profile
     }
 
+    /// Whether the player has had a session before this one.
+    pub(super) const fn is_returning(&self) -> bool {
+        self.identity.incarnation > 1
+    }
+
     /// Makes `view` the one that is shown, and updates the records and the entries in the shared storage that depend on
     /// it.
     pub(super) fn show(&mut self, view: &Rc<GameView>) {
@@ -125,20 +129,33 @@ impl Playing {
         if match_starts && self.shown.mode() == GameMode::Online {
             preferences::close_sound_offer();
         }
-        if new.connection == Connection::Ended(Ending::Removed) {
-            // No tab offers to continue as this player any more, and a new player of this browser must knock.
-            self.other_tabs = None;
-            FORMER_PLAYERS.set(&self.identity.token, Some(REMOVED));
-        }
-        let was_accepted = self.shown.snapshot().is_some_and(|old| is_accepted(old));
-        if self.is_online_player() && is_accepted(new) && !was_accepted {
-            // The host's answer to a knock must not outweigh a later removal.
-            admission::forget();
+        if self.is_online_player() {
+            self.store_membership(new);
         }
         self.store_hosting_status(new);
 
         // This comes last, because the steps above compare the new view with the old one.
         self.shown.show(Rc::clone(view));
+    }
+
+    /// Stores that the game has accepted or removed the player, for the next decision about who enters.
+    fn store_membership(&mut self, new: &Snapshot) {
+        if new.connection == Connection::Ended(Ending::Removed) {
+            // No tab offers to continue as this player any more.
+            self.other_tabs = None;
+            former_players::mark_removed(&self.identity.token);
+            // The address is newer than the invitation of a player who was removed while away.
+            former_players::remember_invitation(address::invitation().unwrap_or(new.invitation));
+            return;
+        }
+
+        let old = self.shown.snapshot();
+        let is_news = |old: &Rc<Snapshot>| !is_accepted(old) || old.invitation != new.invitation;
+        if is_accepted(new) && old.is_none_or(is_news) {
+            // The host's answer to a knock must not outweigh a later removal.
+            typed::forget();
+            former_players::remember_invitation(new.invitation);
+        }
     }
 
     /// Tells the browser's other tabs whether this tab hosts the game, and whether it hosts a lobby.
@@ -175,7 +192,7 @@ impl Playing {
         }
     }
 
-    fn is_online_player(&self) -> bool {
+    pub(super) fn is_online_player(&self) -> bool {
         self.shown.mode() == GameMode::Online && !self.identity.profile.is_display()
     }
 
@@ -243,6 +260,8 @@ impl Playing {
             if !is_second_player {
                 person::remember_change(&self.identity.profile, profile);
             }
+            // After a reload, the typed name would no longer find this player.
+            typed::forget();
             self.identity.profile = profile.clone();
             self.store_identity();
         }

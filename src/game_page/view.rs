@@ -11,7 +11,6 @@ use super::copy_details::{CopyDetails, CopyDetailsAfterWait};
 use super::display::Unattended;
 use super::entry::{self, State};
 use super::failed::Failed;
-use super::knock::{KnockPage, KnockTarget};
 use super::layers::Layer;
 use super::playing::Playing;
 use super::reception;
@@ -25,7 +24,7 @@ use crate::components::{
 };
 use crate::pages::{Connecting, GameMenu, Join, Lobby};
 use crate::storage::scores::Scores;
-use crate::storage::{identity, person, preferences};
+use crate::storage::{person, preferences};
 use crate::text::{self, Failure, Remedy, Words};
 use crate::view_model::{self, GameMode, GameView, Page, Recording, Shown};
 
@@ -220,16 +219,6 @@ impl GamePage {
                 return connecting(words.checking_tab());
             }
             State::OpeningKey => return connecting(words.reaching_server()),
-            &State::Knocking { invitation, ref profile } => {
-                let on_admitted = self.to_front(ctx).reform(|_| entry::Msg::Admitted);
-                // Otherwise the link would lead this tab straight back to the knock, and not to the browser's players.
-                let on_leave =
-                    ctx.props().on_leave.reform(move |()| identity::forget(invitation.room));
-                return html! {
-                    <KnockPage target={KnockTarget::AfterRemoval(invitation)} profile={profile.clone()} {on_admitted}
-                        on_other_code={&on_leave} on_leave={&on_leave} />
-                };
-            }
             State::Challenged(ghost) => {
                 let name = text::isolated(&ghost.profile().name);
                 return html! {
@@ -262,6 +251,7 @@ impl GamePage {
                 is_server_unreachable: false,
                 ..text::failure(words, Ending::ServerUnreachable, self.window_state.is_online)
             },
+            &State::Refused(ending) => text::failure(words, ending, self.window_state.is_online),
             State::MovedToOtherTab => {
                 text::failure(words, Ending::Replaced, self.window_state.is_online)
             }

@@ -2,11 +2,11 @@
 
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::join_code::JoinCode;
-use seesaw_protocol::name::Name;
+use seesaw_room::Opening;
 use seesaw_yew::shell::identity as library;
 pub(crate) use seesaw_yew::shell::identity::*;
 
-use super::shared_notes::{FORMER_PLAYERS, REMOVED};
+use super::former_players::is_removed;
 use crate::browser::storage::Memory;
 
 /// The key of the join code that this tab has shown last.
@@ -14,7 +14,7 @@ const CODE: &str = "seesaw.code";
 
 /// The parked players of a game as whom a person can go on, beginning with the one that was parked last.
 pub(crate) fn all_parked(game: RoomId) -> impl Iterator<Item = ParkedPlayer> {
-    library::all_parked(game).filter(|player| !is_removed(&player.identity))
+    library::all_parked(game).filter(|player| !is_removed(&player.identity.token))
 }
 
 /// Whether this browser has a player in a game whose tab is hidden or closed.
@@ -22,20 +22,9 @@ pub(crate) fn has_unseen_player(game: RoomId) -> bool {
     all_parked(game).any(|player| player.tab != TabState::Shown)
 }
 
-/// Whether this browser has learnt that a host has removed a player.
-pub(crate) fn is_removed(player: &Identity) -> bool {
-    FORMER_PLAYERS.about(&player.token).as_deref() == Some(REMOVED)
-}
-
-/// Whether this browser knows that one of its players was removed from a game.
-pub(crate) fn knows_of_removal(game: RoomId) -> bool {
-    library::all_parked(game).any(|player| is_removed(&player.identity))
-}
-
-/// The name of this browser's player who was removed from a game last.
-pub(crate) fn removed_name(game: RoomId) -> Option<Name> {
-    let removed = library::all_parked(game).find(|player| is_removed(&player.identity))?;
-    Some(removed.identity.profile.name)
+/// Whether an identity was made to join a game, and its session has not begun.
+pub(crate) fn is_unplayed(identity: &Identity) -> bool {
+    identity.incarnation == 0 && identity.opening == Opening::Join
 }
 
 /// Stores the join code of this tab's game, so that a host keeps it over a reload.

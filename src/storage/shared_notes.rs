@@ -17,15 +17,21 @@ pub(crate) const HOSTED_LOBBIES: SharedNotes = SharedNotes("seesaw.hosted-lobbie
 /// and colour are not those of the device.
 pub(crate) const SECOND_PLAYERS: SharedNotes = SharedNotes("seesaw.second-players");
 
-/// A note for the token of each player whom nobody misses. It is [`REMOVED`] if the host has removed the player, and
-/// empty if the person has joined as another player instead of continuing.
-pub(crate) const FORMER_PLAYERS: SharedNotes = SharedNotes("seesaw.former-players");
+/// A note for the token of each player who was [removed or given up](super::former_players).
+pub(super) const FORMER_PLAYERS: SharedNotes = SharedNotes("seesaw.former-players");
 
-pub(crate) const REMOVED: &str = "removed";
+/// For each game from which a player of this browser was removed: the newest invitation that the browser has had.
+pub(super) const LINKS_AFTER_REMOVAL: SharedNotes = SharedNotes("seesaw.links-after-removal");
 
 impl SharedNotes {
     pub(crate) fn about(self, subject: &str) -> Option<String> {
         Memory::Person.load(self.0)?.lines().find_map(|line| text_of(line, subject)).map(Into::into)
+    }
+
+    /// The texts of all notes, the newest first.
+    pub(crate) fn texts(self) -> Vec<String> {
+        let notes = Memory::Person.load(self.0).unwrap_or_default();
+        notes.lines().filter_map(|line| Some(line.split_once(' ')?.1.to_owned())).collect()
     }
 
     /// Replaces the note about a subject, or removes it if `text` is `None`.

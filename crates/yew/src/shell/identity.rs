@@ -18,7 +18,7 @@ use crate::shell::random;
 use crate::shell::storage::Memory;
 
 #[doc(hidden)]
-pub use parking::{ParkedPlayer, TabState, all_parked, is_parked, park};
+pub use parking::{ParkedPlayer, TabState, all_parked, is_parked, park, unpark};
 
 /// The identity of this tab in a room.
 #[derive(Clone, Debug, PartialEq, Eq)]

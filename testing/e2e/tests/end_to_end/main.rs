@@ -59,5 +59,6 @@ mod two_versions;
 mod unseen;
 mod web_tests;
 mod webkit;
+mod who_enters;
 mod whole_match;
 mod world_counter;

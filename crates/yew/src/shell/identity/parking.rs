@@ -79,6 +79,13 @@ pub fn park(room: RoomId) {
         .save(&key, &format!("{state} {room} {} {}", clock::wall_millis(), serialise_player(room)));
 }
 
+/// Removes the parked copy of this tab's player, so that no other tab can continue as that player.
+pub fn unpark(room: RoomId) {
+    if let Some(copy) = own_copy(room) {
+        Memory::Person.forget(&copy.key);
+    }
+}
+
 /// Whether this tab's player is parked, and no other tab has taken it over.
 #[must_use]
 pub fn is_parked(room: RoomId) -> bool {
