@@ -15,7 +15,12 @@ pub(crate) fn shortened_name(text: &str) -> Option<String> {
     if text.chars().count() <= NAME_CHARS || is_link {
         return None;
     }
-    let name = Name::clean(text).ok()?.to_string();
+    let mut name = Name::clean(text).ok()?.to_string();
+    let words: Vec<&str> = text.split_whitespace().collect();
+    if words.join(" ").strip_prefix(&name).is_some_and(|rest| rest.starts_with(' ')) {
+        // The cut is at the end of a word. Without the space, the next letter would join that word.
+        name.push(' ');
+    }
     // Some flags are typed with more characters than a name needs for them.
     (name != text).then_some(name)
 }
@@ -28,6 +33,33 @@ mod tests {
     fn a_name_is_cut_as_it_is_typed() {
         assert_eq!(shortened_name("Maximiliana Wolfgangs").unwrap(), "Maximiliana Wolfgang");
         assert_eq!(shortened_name(&"🦊".repeat(21)).unwrap(), "🦊".repeat(20));
+    }
+
+    /// The name that is saved after a text was typed letter by letter.
+    fn typed(text: &str) -> Name {
+        let mut field = String::new();
+        for letter in text.chars() {
+            field.push(letter);
+            field = shortened_name(&field).unwrap_or(field);
+        }
+        Name::clean(&field).unwrap()
+    }
+
+    #[test]
+    fn a_word_that_does_not_fit_adds_no_letter_to_the_word_before_it() {
+        assert_eq!(typed("Christopher Johnson Smith").as_str(), "Christopher Johnson");
+    }
+
+    #[test]
+    fn typing_a_name_gives_the_same_as_pasting_it_wherever_its_spaces_are() {
+        for first in 1..=NAME_CHARS + 1 {
+            for second in 1..=NAME_CHARS + 1 {
+                for gap in [" ", "  ", "\u{3000}"] {
+                    let text = ["a".repeat(first), "é".repeat(second), "Smith".into()].join(gap);
+                    assert_eq!(typed(&text), Name::clean(&text).unwrap(), "{text}");
+                }
+            }
+        }
     }
 
     #[test]

@@ -65,6 +65,12 @@ fn a_long_name_is_cut_while_it_is_typed() -> Result<()> {
 
         let name = ana.browser().find(Role::Textbox, "Your name").await?.value().await?;
         ensure!(name == "Anastasia Wolkenstei", "the field has “{name}”");
+
+        ana.browser().fill(Role::Textbox, "Your name", "Chris").await?;
+        ana.browser().type_characters("topher Johnson Smith").await?;
+
+        let name = ana.browser().find(Role::Textbox, "Your name").await?.value().await?;
+        ensure!(name.trim_end() == "Christopher Johnson", "the field has “{name}”");
         Ok(())
     })
 }
