@@ -355,6 +355,7 @@ impl GamePage {
         playing.show(new_view);
         if layer == Layer::Game {
             self.reception.follow(Some(playing));
+            self.notices.follow_early_end(playing.shown());
             // A practice in front of the lobby must not hide a match or a failure.
             if !matches!(Page::of(&new_view.snapshot), Page::Lobby | Page::Connecting) {
                 self.layers.end_practice();

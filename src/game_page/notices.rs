@@ -6,10 +6,13 @@ use yew::prelude::*;
 
 use super::playing::Playing;
 use crate::text;
-use crate::view_model::News;
+use crate::view_model::{News, Page, Shown};
 
 /// How long a toast is shown: time to look up and read a few words.
 pub(super) const TOAST_DURATION_MS: u32 = 4_000;
+
+/// How long a lobby says who has ended the match: long enough for a player who was still pressing keys.
+const EARLY_END_DURATION_MS: u32 = 15_000;
 
 /// The maximum number of toasts; a new toast then replaces the oldest. Only the newest is visible, but a screen reader
 /// reads all.
@@ -19,6 +22,8 @@ const MAX_TOASTS: usize = 4;
 pub(crate) enum Msg {
     /// The time of the toast with this id is over.
     Expired(u32),
+    /// [`EARLY_END_DURATION_MS`] have passed.
+    EarlyEndExpired,
 }
 
 /// Who gets a toast.
@@ -46,6 +51,9 @@ pub(super) struct Notices {
     announcement: AttrValue,
     /// The number of announcements so far.
     announcement_count: u32,
+    /// Set while a match that was ended early is followed by its lobby.
+    early_end_timer: Option<Timeout>,
+    has_early_end_expired: bool,
 }
 
 impl Notices {
@@ -58,13 +66,33 @@ impl Notices {
             held_announcements: Vec::new(),
             announcement: AttrValue::default(),
             announcement_count: 0,
+            early_end_timer: None,
+            has_early_end_expired: false,
         }
     }
 
     pub(super) fn update(&mut self, msg: Msg) {
         match msg {
             Msg::Expired(id) => self.toasts.retain(|toast| toast.id != id),
+            Msg::EarlyEndExpired => self.has_early_end_expired = true,
         }
+    }
+
+    /// Times the line about an early end in a lobby, which may stand for minutes. A podium keeps that line, because it
+    /// explains the scores.
+    pub(super) fn follow_early_end(&mut self, shown: &Shown) {
+        if shown.ended_by().is_none() {
+            self.early_end_timer = None;
+            self.has_early_end_expired = false;
+        } else if shown.page() == Page::Lobby && self.early_end_timer.is_none() {
+            let send = self.send.clone();
+            let expire = move || send.emit(Msg::EarlyEndExpired);
+            self.early_end_timer = Some(Timeout::new(EARLY_END_DURATION_MS, expire));
+        }
+    }
+
+    pub(super) const fn has_early_end_expired(&self) -> bool {
+        self.has_early_end_expired
     }
 
     /// Shows a toast for [`TOAST_DURATION_MS`].

@@ -80,6 +80,7 @@ impl GamePage {
         let shown = self.layers.front().playing().map(Playing::shown);
         let is_round_running = snapshot.is_some_and(|snapshot| view_model::is_running(snapshot));
         let early_end = match (snapshot, shown.and_then(Shown::ended_by)) {
+            _ if self.notices.has_early_end_expired() => None,
             (Some(snapshot), Some(host)) => Some(text::ended_by(words, snapshot, host)),
             _ => None,
         };

@@ -302,8 +302,8 @@ catalogue_with_groups! {
         end_it: "End it",
         /// Asked of the host; 0 is a name.
         remove_the_player {
-            remove_player: "Remove {0} for good?",
-            remove_scored_player: "Remove {0} for good? All rounds are rescored without them.",
+            remove_player: "Remove {0} from the game?",
+            remove_scored_player: "Remove {0} from the game? All rounds are rescored without them.",
         },
         replace_the_link: "Replace the link for good?",
         replace_it: "Replace it",

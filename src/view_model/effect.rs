@@ -90,7 +90,7 @@ pub(crate) struct Shown {
     has_host_timed_out: bool,
     /// Whether this player has been shown as the host of a new game, or as the guest of another player.
     has_begun: bool,
-    /// The host who has ended the last match early, until the next match begins.
+    /// See [`Self::ended_by`].
     ended_by: Option<(PlayerId, Name)>,
 }
 
@@ -142,7 +142,7 @@ impl Shown {
         matches!(self.page().section(), Page::Playing | Page::Result)
     }
 
-    /// The host who has ended the last match early, until the next match begins.
+    /// The host who has ended the last match early, on the page that has followed that match: its podium or the lobby.
     #[must_use]
     pub(crate) const fn ended_by(&self) -> Option<&(PlayerId, Name)> {
         self.ended_by.as_ref()
@@ -239,6 +239,8 @@ impl Shown {
         if self.snapshot().is_some_and(|old| was_ended_early(old, new)) {
             let host = new.players.iter().find(|it| it.host);
             self.ended_by = host.map(|it| (it.id, it.name.clone()));
+        } else if self.snapshot().is_some_and(|old| old.match_no != new.match_no) {
+            self.ended_by = None;
         }
         self.view = Some(view);
         if self.is_in_match() {
@@ -390,6 +392,21 @@ mod tests {
             shown.ended_by().map(|(_, name)| name.to_string()).unwrap_or_default()
         });
         assert_eq!(names, ["", "Ana", "Ana", ""]);
+    }
+
+    #[test]
+    fn the_lobby_after_a_podium_no_longer_says_who_ended_the_match() {
+        let playing =
+            Snapshot { round: 2, ..guest(Phase::Playing { left: Duration::from_secs(3) }) };
+        let podium =
+            Snapshot { is_cut_short: true, ..guest(Phase::Podium { winners: Vec::new() }) };
+        let lobby = Snapshot { match_no: 2, round: 0, ..guest(Phase::Lobby) };
+        let mut shown = Shown::default();
+        let says_so = [&playing, &podium, &podium, &lobby].map(|snapshot| {
+            shown.show(Rc::new(snapshot.clone().into()));
+            shown.ended_by().is_some()
+        });
+        assert_eq!(says_so, [false, true, true, false]);
     }
 
     /// The effects of the last of these snapshots, after the others were shown.

@@ -44,12 +44,14 @@ fn ending_a_match_asks_the_host_first_and_tells_the_guests() -> Result<()> {
         ana.browser().click(Role::Button, "End it").await?;
         ben.lobby().await?;
         ben.wait_for_text("Ana ended the match").await?;
+        ana.wait_for_text("You ended the match").await?;
         until_page(ben, &format!("{INSTRUCTIONS} === '01'")).await?;
         ben.browser().script::<()>("release()", vec![]).await?;
         until_page(ben, &format!("{INSTRUCTIONS} === '10'")).await?;
         ben.wait_for_announcement("Ana ended the match").await?;
         ben.inspect("7-lobby-after-an-early-end").await?;
-        ana.wait_for_text("You ended the match").await
+        testbed.let_next_begin();
+        until_page(ana, "!document.querySelector('.early-end').textContent").await
     })
 }
 
@@ -140,7 +142,7 @@ fn the_host_removes_a_stranger_between_two_rounds_and_the_podium_has_both() -> R
         ana.browser().open_menu().await?;
         ana.browser().click(Role::Button, "Manage Eve").await?;
         ana.browser().click(Role::Button, "Remove").await?;
-        ana.wait_for_text("Remove Eve for good?").await?;
+        ana.wait_for_text("Remove Eve from the game?").await?;
         ana.inspect("5-removing").await?;
         ana.browser().click(Role::Button, "Remove").await?;
         stranger.failure().await?.wait_for_heading("You were removed").await?;
