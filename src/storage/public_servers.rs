@@ -18,11 +18,27 @@ pub(crate) fn keep(servers: PublicServers) {
 }
 
 pub(crate) fn kept() -> Option<PublicServers> {
-    let stored = Memory::Tab.load(KEY)?;
+    decode(&Memory::Tab.load(KEY)?)
+}
+
+fn decode(stored: &str) -> Option<PublicServers> {
     let known = [PublicServers::PeerJs, PublicServers::PeerJsAndCloudflare];
     known.into_iter().find(|&servers| names(servers) == stored)
 }
 
 pub(crate) fn forget() {
     Memory::Tab.forget(KEY);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_released_choice_is_found_and_one_of_other_servers_is_none() {
+        assert_eq!(KEY, "seesaw.public-servers");
+        assert_eq!(decode("peerjs"), Some(PublicServers::PeerJs));
+        assert_eq!(decode("peerjs cloudflare"), Some(PublicServers::PeerJsAndCloudflare));
+        assert_eq!(decode("peerjs elsewhere"), None);
+    }
 }

@@ -1,11 +1,16 @@
-//! What version 0.1.0 stored in a browser, and its links. `released/browser.json` has Ana's storage after a
-//! practice with a score of 9, and after a match that she won against Ben while the world counter was out of reach.
+//! What releases stored in a browser, and their links.
+//!
+//! `released/browser.json` is from version 0.1.0. It has Ana's storage after a practice with a score of 9, and after a
+//! match that she won against Ben while the world counter was out of reach.
+//!
+//! `released/browsers-0.1.17.json` has two browsers. Ana has won a match against Sam with a score of 3, and has then
+//! scored 2 in a practice. Sam has left the podium, has joined as Uma, was removed, and was asking to join again.
 
 use std::rc::Rc;
 use std::time::{Duration, SystemTime};
 
 use anyhow::{Context, Result, ensure};
-use e2e::{Device, Player, Role, Testbed, run_test};
+use e2e::{Device, Player, Role, Testbed, run_test, wait::until_page};
 use serde_json::Value;
 
 /// When the session was saved, and when the player was parked, in milliseconds since 1970.
@@ -68,6 +73,51 @@ fn a_released_challenge_and_best_round_are_played_against() -> Result<()> {
         // A first score is no new best.
         ana.wait_for_announcement("New personal best: 10").await
     })
+}
+
+#[test]
+fn the_tabs_of_0_1_17_keep_their_results_and_their_removal() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, sam] = &testbed.players(["Ana", "Sam"]).await?;
+        let home = testbed.server().address();
+        let link = restore_0_1_17(ana, home).await?;
+        restore_0_1_17(sam, home).await?;
+
+        // Only a reload brings the result of a practice back.
+        let set_address = "history.replaceState(null, '', arguments[0] + '#practice')";
+        ana.browser().script::<()>(set_address, vec![home.into()]).await?;
+        ana.browser().reload().await?;
+        let rows = ana.result().await?.rows().await?;
+        ensure!(rows.iter().any(|row| row.player == "Ana" && row.balanced == 2), "{rows:?}");
+        ana.open_landing_page().await?;
+        ana.browser().find(Role::Button, "Back to your game").await?;
+        // That button hides the best score.
+        until_page(ana, "document.querySelector('.best').textContent === 'Your best: 2'").await?;
+        ana.browser().open(&link).await?;
+        ana.podium().await?.wait_for_heading("Ana wins the match").await?;
+        ana.browser().find(Role::Button, "Challenge a friend").await?;
+
+        sam.browser().open(&link).await?;
+        sam.browser().find(Role::Button, "Join as Uma").await?;
+        sam.browser().click(Role::Button, "Continue here as Sam").await?;
+        ana.wait_for_text("Sam was removed as Uma").await?;
+        ana.browser().click(Role::Button, "Let in").await?;
+        sam.podium().await?.wait_for_heading("Ana wins the match").await
+    })
+}
+
+/// Fills the storage of the player's browser and tab as if it was left an hour ago. Returns the game's link.
+async fn restore_0_1_17(player: &Player, home: &str) -> Result<String> {
+    const RESTORE: &str = r"const [json, recordedAt] = arguments;
+        const shift = Date.now() - 3_600_000 - recordedAt;
+        const moved = time => Math.abs(time - recordedAt) < 3_600_000 ? +time + shift : time;
+        return restore(json.replace(/\d{13}/g, moved), false)";
+    let stored: Value = serde_json::from_str(include_str!("../released/browsers-0.1.17.json"))?;
+    player.browser().open(&format!("{home}404.html")).await?;
+    let script = include_str!("../released/restore.js").replace("export ", "") + RESTORE;
+    let arguments = vec![stored[player.name()].to_string().into(), stored["recordedAt"].clone()];
+    player.browser().script::<()>(&script, arguments).await?;
+    Ok(format!("{home}{}", stored["link"].as_str().context("there is no link")?))
 }
 
 async fn ana_in_a_new_tab(testbed: &Testbed) -> Result<(Rc<Player>, &str, Value)> {

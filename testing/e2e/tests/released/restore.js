@@ -1,4 +1,4 @@
-// Puts what `browser.json` holds into the storage of the page's origin.
+// Puts what was recorded of a browser into the storage of the page's origin.
 
 /**
  * @typedef {{ version: number, store: string, rows: Record<string, Record<string, unknown>> }} Database
