@@ -365,7 +365,11 @@ mod tests {
             (classic, 7, "The smaller sum is the pot: 7."),
             (beat, 30, "With a twist, the larger pot of round 1 counts: 30."),
             (classic.with_party(true), 14, "The final doubles the smaller sum: 14."),
-            (classic.with_party(true), 60, "The final doubles the larger pot of round 1 to 60."),
+            (
+                classic.with_party(true),
+                60,
+                "The final doubles the larger pot from round 1, which makes 60.",
+            ),
         ] {
             snapshot.settings = settings;
             snapshot.pot = pot;

@@ -407,7 +407,7 @@ catalogue_with_groups! {
         sums_make_final_pot {
             final_doubles_sum: "Together ←\u{202f}{0} and →\u{202f}{1}. The final doubles the smaller sum: {2}.",
             final_doubles_earlier_pot:
-                "Together ←\u{202f}{0} and →\u{202f}{1}. The final doubles the larger pot of round {3} to {2}.",
+                "Together ←\u{202f}{0} and →\u{202f}{1}. The final doubles the larger pot from round {3}, which makes {2}.",
         },
         /// The same in a twisted round.
         twist_takes_earlier_pot:

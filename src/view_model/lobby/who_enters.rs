@@ -54,7 +54,8 @@ pub(crate) enum Status {
     Current,
     /// The person has gone on as another player.
     GivenUp,
-    /// The person has gone on as another player, whom the host has then removed.
+    /// The person has gone on as another player, whom the host has then removed. Returning as the earlier player would
+    /// undo that removal, so the host is asked.
     GivenUpForRemoved,
     Removed,
 }
@@ -74,7 +75,7 @@ pub(crate) enum Decision {
 }
 
 /// Decides who enters. The player whom the person has chosen comes first, then the typed name, and then the player of
-/// this tab.
+/// this tab. "Back to your game" continues as this browser's only player. In all other cases the person is asked.
 pub(crate) fn who_enters(arrival: &Arrival) -> Decision {
     if let Some(Choice::Player(token)) = &arrival.choice {
         let Some(player) = arrival.players().find(|player| player.token == *token) else {
@@ -108,7 +109,7 @@ fn enter_by_name(typed: &Typed, arrival: &Arrival) -> Decision {
     }
 
     if arrival.choice != Some(Choice::NewPlayer) {
-        // Any player who has the name now is shown in another window.
+        // No free player has the name, so a player who has it is shown in another window.
         let is_name_taken = arrival.other_players.iter().any(has_typed_name);
         if is_name_taken && !typed.is_approved {
             // The form suggests another name. An approved name must stay, because the host was asked about it.

@@ -1,7 +1,5 @@
 //! The values of a register that have lost to concurrent writes.
 
-use std::collections::HashSet;
-
 use delta_crdt::{Map, Register, RowId};
 
 use super::{Page, Shopping, shopping};
@@ -87,7 +85,10 @@ fn a_clone_differs_when_a_conflict_comes_or_goes_although_the_value_stays() {
 }
 
 #[test]
+#[expect(clippy::disallowed_types, reason = "the test is about a value whose order is random")]
 fn equal_values_are_no_conflict_even_if_their_bytes_differ() {
+    use std::collections::HashSet;
+
     let mut pages = [1, 2, 3, 4].map(Page::<Register<HashSet<u8>>>::new);
     for (page, end) in pages.iter_mut().zip([30, 30, 40, 40]) {
         page.edit(|it| it.set((0..end).collect()));
