@@ -85,22 +85,19 @@ fn a_clone_differs_when_a_conflict_comes_or_goes_although_the_value_stays() {
 }
 
 #[test]
-#[expect(clippy::disallowed_types, reason = "the test is about a value whose order is random")]
 fn equal_values_are_no_conflict_even_if_their_bytes_differ() {
-    use std::collections::HashSet;
-
-    let mut pages = [1, 2, 3, 4].map(Page::<Register<HashSet<u8>>>::new);
-    for (page, end) in pages.iter_mut().zip([30, 30, 40, 40]) {
-        page.edit(|it| it.set((0..end).collect()));
+    let mut pages = [1, 2, 3, 4].map(Page::<Register<(u8, f64)>>::new);
+    for (page, value) in pages.iter_mut().zip([(30, 0.0), (30, -0.0), (40, 0.0), (40, -0.0)]) {
+        page.edit(|it| it.set(value));
     }
-    let mut reader = Page::<Register<HashSet<u8>>>::new(9);
+    let mut reader = Page::<Register<(u8, f64)>>::new(9);
 
     for page in &pages {
         reader.pull(page);
     }
 
-    assert_eq!(reader.state().get().len(), 40);
-    assert!(reader.state().conflicts().eq([&(0..30).collect()]));
+    assert_eq!(reader.state().get().0, 40);
+    assert!(reader.state().conflicts().eq([&(30, 0.0)]));
 }
 
 #[test]

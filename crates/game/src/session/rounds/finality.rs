@@ -4,7 +4,7 @@
 //! A host calls the result at most [`limits::TALLY`] after the round, also if counts are missing. A page that has
 //! stalled may then hold other counts than its host. So the host sends a [`Verdict`] once it expects no more counts,
 //! and a page shows its scores as final only while they have the verdict's hash. If presses arrive later, the host
-//! sends a new verdict.
+//! sends a new verdict. Counts can arrive before their players' profiles, so a guest also waits for those.
 //!
 //! A round is corrected if its scores differ from those that this page last showed as final. A page saves those scores
 //! and the verdict, so a reload changes no label.
@@ -37,6 +37,8 @@ pub(crate) struct Finality {
     labels: Labels,
     /// `None` except at a result and on the podium.
     summary: Option<Summary>,
+    /// Whether the scores lack a player whose profile may still come from the host.
+    awaits_names: bool,
     /// The last round whose end this page has seen, and its roster, which the stage of a result no longer holds.
     roster: Option<(RoundId, Vec<PlayerId>)>,
     /// Since when the page shows the corrected rounds. `None` while it shows no final result.
@@ -86,6 +88,9 @@ impl Finality {
     /// The verdict on the scores that are shown, if they are final.
     pub(crate) fn verdict(&self) -> Option<&Verdict> {
         let summary = self.summary.as_ref()?;
+        if self.awaits_names {
+            return None;
+        }
         self.labels.verdict.as_ref().filter(|verdict| verdict.scores == summary.hash)
     }
 
@@ -179,12 +184,24 @@ impl Finality {
                 Some(Summary::new(record, roster, verdict, self.summary.as_ref(), context));
         }
 
+        self.awaits_names = self.may_get_names(context);
         let event = if context.role.is_host() { self.judge(context, out, log) } else { None };
         if self.verdict().is_some() {
             self.record_shown(record.round.match_no, context, out, log);
             self.record_late_presses(record, out);
         }
         event
+    }
+
+    /// Whether to wait for the profile of a player who has pressed. Scores that were shown as final stay so, and nobody
+    /// waits for a profile that the host lacks too.
+    fn may_get_names(&self, context: &Context) -> bool {
+        let Some(summary) = &self.summary else { return false };
+        if summary.has_all_names || context.role.is_host() || self.labels.shown == summary.rounds {
+            return false;
+        }
+        let host = context.role.host_link();
+        !host.is_some_and(|link| context.replication.peer_has_same_state(link))
     }
 
     /// As the host: gives its verdict as soon as it may, and again whenever that changes.

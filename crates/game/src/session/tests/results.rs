@@ -14,6 +14,7 @@ use crate::stage::{Stage, StageRecord};
 use crate::team::Team;
 use crate::{Control, Direction, GameState, Phase, limits};
 use seesaw_room::count;
+use seesaw_room::testing::founding;
 
 #[test]
 fn a_host_waits_for_a_connected_guest_without_a_seal_but_not_for_ever() {
@@ -103,6 +104,43 @@ fn a_verdict_on_equal_sums_with_other_winners_leaves_a_result_provisional() {
         assert_eq!(script.snapshot().result.per_head(), declared.snapshot().result.per_head());
         assert_eq!(script.session.is_result_provisional(), is_provisional, "{left:?}");
     }
+}
+
+/// A guest who has the host's verdict on a round that player 2 has won, but not that player's profile.
+fn guest_without_the_winners_name() -> Script {
+    let mut script = Script::guest(1, 2);
+    let mut pressed = writer(replica(2), 1);
+    pressed.press(Direction::Left);
+    pressed.press(Direction::Right);
+    script.merge(&pressed.entries());
+    script.receive(script.link(0), Message::Delta(calling(record(1, Stage::Result))));
+    let scores = script.session.game().rounds.finality().shown_hash().expect("scores are shown");
+    let verdict = Verdict { scores, missing: [].into(), complete: [].into() };
+    script.receive(script.link(0), Message::Verdict(verdict));
+    script
+}
+
+#[test]
+fn a_result_is_not_final_while_its_winner_is_missing_from_the_list() {
+    let mut script = guest_without_the_winners_name();
+    assert!(script.snapshot().player(player(2)).is_none());
+    assert!(script.session.is_result_provisional());
+
+    script.receive(script.link(0), Message::Delta(founding(3).into()));
+
+    assert!(script.snapshot().player(player(2)).is_some());
+    assert!(!script.session.is_result_provisional());
+}
+
+#[test]
+fn a_guest_does_not_wait_for_a_name_that_its_host_lacks_too() {
+    let mut script = guest_without_the_winners_name();
+
+    script.receive(script.link(0), Message::Digest(script.session.state().digest()));
+    assert!(!script.session.is_result_provisional());
+
+    script.receive(script.link(0), Message::Delta(renaming(0)));
+    assert!(!script.session.is_result_provisional(), "a later change does not undo that");
 }
 
 #[test]

@@ -27,6 +27,8 @@ pub(super) struct Summary {
     pub(super) rounds: Vec<(RoundId, Option<SealHash>)>,
     /// The [late presses](MatchResult::late_presses) of the match.
     pub(super) late_presses: u64,
+    /// Whether the state has the profile of everybody who has pressed. A page can't list a player without a name.
+    pub(super) has_all_names: bool,
     /// When this page first saw the last of these results, and began to wait for missing counts.
     pub(super) waiting_since: Instant,
     /// The other players of the last round whose counts have no seal.
@@ -81,6 +83,7 @@ impl Summary {
         let is_awaited = |player: &PlayerId| {
             *player != context.me() && unsealed.iter().any(|(_, it)| it == player)
         };
+        let mut scorers = result.standings.iter().filter(|player| player.standing.presses > 0);
         // Only a new result restarts the wait for missing counts.
         let same_result = previous.filter(|previous| previous.last_round() == last_round);
         Self {
@@ -88,6 +91,7 @@ impl Summary {
             hash: result.scores_hash(last_round),
             rounds,
             late_presses: result.late_presses(record),
+            has_all_names: scorers.all(|player| state.profile(player.id).is_some()),
             waiting_since: same_result.map_or(context.now, |previous| previous.waiting_since),
             player_count: last_players.as_ref().map(Vec::len),
             awaited: last_players.into_iter().flatten().filter(is_awaited).collect(),
