@@ -142,6 +142,7 @@ impl Checkers {
             self.stages.note_received(&scene.tabs[tab], link, bytes);
             self.steps.note_received(scene, tab, link, bytes);
             self.results.note_received(tab, bytes);
+            self.agreement.note_received(scene.env.now(), &scene.tabs[tab], bytes);
             return self.order.check(&scene.tabs[tab], link, bytes);
         }
         self.clocks.note_received(scene, tab, link, bytes);

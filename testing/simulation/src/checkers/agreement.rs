@@ -4,6 +4,7 @@
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
+use game::message::{self, Message};
 use game::settings::{Settings, Twist};
 use game::stage::{RoundId, Stage};
 use game::team::Team;
@@ -78,6 +79,22 @@ impl AgreementChecker {
     pub(super) fn host_handed_over(&mut self, now: Moment) {
         self.agreed_at = None;
         self.quiet_until = self.quiet_until.max(now + OLD_REPORTS_SHOWN);
+    }
+
+    /// A control message reaches the page in a tab. If it brings a host the stage of a partitioned group, the host may
+    /// have to add that group's teams to its own stage. Equal states before that moment were no agreement yet, because
+    /// the guest can take over the host's stage while its own is still on its way.
+    pub(super) fn note_received(&mut self, now: Moment, tab: &Tab, bytes: &[u8]) {
+        let Some(session) = tab.session() else { return };
+        if self.agreed_at.is_none() || !session.is_host() {
+            return;
+        }
+        let Ok(Message::Push { delta, .. }) = message::decode(bytes) else { return };
+        let own_term = session.state().stage().map(|record| record.term);
+        if delta.stage.is_some_and(|record| Some(record.term) != own_term) {
+            self.agreed_at = None;
+            self.quiet_until = self.quiet_until.max(now);
+        }
     }
 
     pub(super) fn byzantine_player_left(&mut self, last_message_at: Moment) {
