@@ -47,8 +47,8 @@ const QUIET_ATTEMPTS: u32 = 5;
 
 enum Msg {
     AddressChanged,
-    /// This tab no longer has a player in the game that is shown.
-    IdentityLost,
+    /// This tab no longer has a player in the game that is shown. The person may have chosen who enters next.
+    IdentityLost(Option<Choice>),
     /// The game that is shown has put its new link into the address.
     LinkReplaced,
     /// The person goes to another address.
@@ -148,7 +148,7 @@ impl Component for App {
         self.page_focus.before_drawing();
         match msg {
             Msg::AddressChanged => return self.follow_address(ctx),
-            Msg::IdentityLost => self.arrive(ctx, None),
+            Msg::IdentityLost(choice) => self.arrive(ctx, choice),
             Msg::LinkReplaced => self.key = address::route().key(),
             Msg::Go(route) => return self.go(ctx, &route),
             Msg::SecondPart(SecondPart::Missing) => {

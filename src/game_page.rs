@@ -59,7 +59,7 @@ use crate::driver;
 use crate::input::cooldown::Cooldown;
 use crate::storage::{identity, solo_result};
 use crate::text;
-use crate::view_model::{self, Effect, GameView, News, Page};
+use crate::view_model::{self, Choice, Effect, GameView, News, Page};
 
 pub(crate) use knock::{KnockPage, KnockPageProps, KnockTarget};
 pub(crate) use server_check::{checked_game, checked_knock, checked_way_back};
@@ -97,7 +97,7 @@ pub(crate) struct GamePageProps {
     /// The player has left the game, or wants a new one.
     pub(crate) on_leave: Callback<()>,
     /// This tab no longer has an identity in the game, so the app must decide again who enters.
-    pub(crate) on_identity_lost: Callback<()>,
+    pub(crate) on_identity_lost: Callback<Option<Choice>>,
     /// The page has put a new link to the same game into its address.
     pub(crate) on_link_replaced: Callback<()>,
     /// The player ends a practice and starts a game with this profile, or a duel on a site without a server.

@@ -128,7 +128,7 @@ impl App {
                     language: text::current_language(),
                     statistics: self.statistics,
                     on_leave,
-                    on_identity_lost: link.callback(|()| Msg::IdentityLost),
+                    on_identity_lost: link.callback(Msg::IdentityLost),
                     on_link_replaced: link.callback(|()| Msg::LinkReplaced),
                     on_start: link.callback(|profile| match browser::has_signalling() {
                         true => Msg::GameStarted(profile),

@@ -24,7 +24,7 @@ use crate::storage::other_tabs::{self, Probe};
 use crate::storage::scores::Scores;
 use crate::storage::{person, solo_result, typed};
 use crate::text;
-use crate::view_model::{FinishedRound, GameMode, Page, Route, Seat};
+use crate::view_model::{Choice, FinishedRound, GameMode, Page, Route, Seat};
 
 /// How long the page waits for an absent host before it says that the invitation may be wrong, in milliseconds. A
 /// host's phone often still shows the messenger when the first friend opens the invitation.
@@ -78,7 +78,7 @@ pub(super) struct Callbacks {
     /// Must forward its messages to [`JoinFlow::update`].
     pub(super) send: Callback<Msg>,
     /// Called when this tab turns out to have no identity in the game.
-    pub(super) on_identity_lost: Callback<()>,
+    pub(super) on_identity_lost: Callback<Option<Choice>>,
     pub(super) playing: playing::Callbacks,
 }
 
@@ -170,7 +170,7 @@ impl JoinFlow {
             }
             // The typed name has led to a player who was removed while away.
             Ending::Removed if playing.is_returning() && typed::kept(Some(game)).is_some() => {
-                self.start_over(game);
+                self.start_over(game, None);
             }
             Ending::Removed => typed::forget(),
             _ => {}
@@ -182,15 +182,15 @@ impl JoinFlow {
         let Some(playing) = self.playing() else { return };
         let Some(invitation) = address::invitation() else { return };
         typed::keep(Some(invitation.room), playing.profile());
-        self.start_over(invitation.room);
+        self.start_over(invitation.room, Some(Choice::NewPlayer));
     }
 
     /// Ends the session of a removed player, and lets the app decide again who enters.
-    fn start_over(&mut self, game: RoomId) {
+    fn start_over(&mut self, game: RoomId, choice: Option<Choice>) {
         // As for a refused player, the session must be gone first.
         self.state = State::NoIdentity;
         identity::forget(game);
-        self.callbacks.on_identity_lost.emit(());
+        self.callbacks.on_identity_lost.emit(choice);
     }
 
     /// The name under which this page's scores are stored; `None` in a duel, which stores none.
@@ -303,7 +303,7 @@ fn resume_identity(game: RoomId, identity: Identity, callbacks: &Callbacks) -> S
 fn discard_identity(game: RoomId, callbacks: &Callbacks) -> State {
     identity::forget(game);
     typed::forget();
-    callbacks.on_identity_lost.emit(());
+    callbacks.on_identity_lost.emit(None);
     State::NoIdentity
 }
 

@@ -32,7 +32,7 @@ pub(crate) struct Typed {
 pub(crate) enum Choice {
     /// "Continue here", for the player with this token.
     Player(String),
-    /// "Join", as a new player with the typed name.
+    /// "Join" or "Ask to join again", as a new player with the typed name.
     NewPlayer,
     /// "Back to your game", which names no player.
     WayBack,

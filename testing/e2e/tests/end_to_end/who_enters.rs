@@ -152,6 +152,22 @@ fn the_host_is_asked_about_a_player_who_was_given_up_for_the_removed_one() -> Re
 }
 
 #[test]
+fn a_removed_person_with_an_earlier_player_asks_to_join_again_with_one_tap() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, sam] = &testbed.game(["Ana", "Sam"]).await?;
+        let link = ana.lobby().await?.link().await?;
+        start_over_as(sam, &link, "Uma").await?;
+        remove(ana, sam, "Uma").await?;
+
+        sam.failure().await?.click("Ask to join again").await?;
+
+        ana.wait_for_text("wants to join again").await?;
+        ana.browser().click(Role::Button, "Let in").await?;
+        sam.lobby().await?.wait_for_players(&["Ana", "Uma"]).await
+    })
+}
+
+#[test]
 fn the_host_reads_that_a_person_who_types_another_name_was_removed() -> Result<()> {
     run_test(async |testbed| {
         let [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
