@@ -1,5 +1,6 @@
 //! When a result is final.
 
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::handshake::Side;
 
 use super::{
@@ -109,6 +110,8 @@ fn a_verdict_on_equal_sums_with_other_winners_leaves_a_result_provisional() {
 /// A guest who has the host's verdict on a round that player 2 has won, but not that player's profile.
 fn guest_without_the_winners_name() -> Script {
     let mut script = Script::guest(1, 2);
+    // Only the presses of a member count.
+    script.merge(&RoomDelta { members: founding(3).members, ..RoomDelta::default() }.into());
     let mut pressed = writer(replica(2), 1);
     pressed.press(Direction::Left);
     pressed.press(Direction::Right);
