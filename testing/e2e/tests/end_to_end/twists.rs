@@ -18,7 +18,8 @@ const SIGNAL_IS_CLEAR: &str = "(() => {
 
 /// Whether the light leaves the seesaw free, whose weights have the player's counts.
 const LIGHT_IS_BESIDE_SEESAW: &str = "(() => {
-    const [light, seesaw] = ['.light', '.play .seesaw'].map(it => document.querySelector(it)?.getBoundingClientRect());
+    const light = document.querySelector('.light')?.getBoundingClientRect();
+    const seesaw = document.querySelector('.play .seesaw')?.getBoundingClientRect();
     return light && seesaw && light.right <= seesaw.left;
 })()";
 

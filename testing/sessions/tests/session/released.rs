@@ -178,8 +178,8 @@ fn a_party_match_with_a_late_start_keeps_its_points() {
     }
 }
 
-/// Both rounds lasted 10 seconds, and had a beat 61 ms before their end. Ana has hit that beat, and Ben was too late for
-/// it. Ana has started the final late.
+/// The saved match has two rounds of 10 seconds, each with a beat 61 ms before its end. Ana's counts include that beat,
+/// and Ben's do not. Ana has the late start in the final.
 #[test]
 fn a_match_with_a_beat_in_the_last_moment_of_its_rounds_keeps_its_points() {
     let clients = reopen("18-party-beat-podium");

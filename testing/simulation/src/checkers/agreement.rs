@@ -82,7 +82,7 @@ impl AgreementChecker {
     }
 
     /// A control message reaches the page in a tab. If it brings a host the stage of a partitioned group, the host may
-    /// have to add that group's teams to its own stage. Equal states before that moment were no agreement yet, because
+    /// have to add that group's teams to its own stage. Equal states before that moment are no agreement yet, because
     /// the guest can take over the host's stage while its own is still on its way.
     pub(super) fn note_received(&mut self, now: Moment, tab: &Tab, bytes: &[u8]) {
         let Some(session) = tab.session() else { return };

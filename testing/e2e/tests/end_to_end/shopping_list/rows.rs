@@ -24,7 +24,9 @@ const PLACES: &str =
 /// the next taps are quick on any machine.
 const HOLD_REACTION_TIME: &str = "window.clicks = 0;
     addEventListener('click', () => { clicks += 1 });
-    const [set, clear, held] = [setTimeout, clearTimeout, new Map()];
+    const set = setTimeout;
+    const clear = clearTimeout;
+    const held = new Map();
     window.setTimeout = (run, ms, ...rest) => {
         const id = set(run, ms === 600 ? 1e9 : ms, ...rest);
         if (ms === 600) held.set(id, run);
